@@ -1,6 +1,7 @@
 package io.raftlog;
 
 import io.raftlog.internal.shared.ModuleWaits;
+import io.raftlog.internal.support.CurrentAttempt;
 import io.raftlog.internal.support.Futures;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,6 +26,20 @@ public interface ConsumeHandler<T> {
    * @throws Exception if processing failed; the input is redelivered after a backoff
    */
   void handle(T input) throws Exception;
+
+  /**
+   * Returns the delivery attempt of the record that the calling handler is processing, or of its
+   * batch's first record. It works in transactional consumers and in Spring's group listeners too.
+   * The attempt is 1 unless the record has failed before, on this or another instance. Only the
+   * failures that count towards {@link ConsumeOptions#withAttempts} raise it, so attempt 1 does not
+   * prove that the record is new.
+   *
+   * @return the attempt, from 1
+   * @throws IllegalStateException if the current thread is not running a consumer group's handler
+   */
+  static int attempt() {
+    return CurrentAttempt.get();
+  }
 
   /**
    * Adapts an asynchronous call, so that an offset is committed only after the call has succeeded.

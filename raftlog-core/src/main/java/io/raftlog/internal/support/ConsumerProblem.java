@@ -147,10 +147,7 @@ public record ConsumerProblem(
     return problem.withSuffix(suffix.formatted(keys, slice), MAX_CHARS);
   }
 
-  /**
-   * Adds when a requested wait ends, and how to end it early. Shortens a long text to make that
-   * fit.
-   */
+  /** Adds when a long wait ends, and how to end it early. Shortens a long text to make that fit. */
   public ConsumerProblem waitingUntil(long dueMillis) {
     return withSuffix(
         " (waiting until %s; to retry now, pause and resume the group)"

@@ -75,11 +75,9 @@ public record AttemptMarker(Kind kind, int attempts, long dueMillis) {
     this(kind, attempts, 0);
   }
 
-  /**
-   * Whether this marker describes a wait that the handler has requested, and that has not ended.
-   */
-  boolean isRequestedWait(long nowMillis) {
-    return kind == Kind.POSTPONED && dueMillis > nowMillis;
+  /** Whether this marker describes a backoff or a requested wait that has not ended. */
+  boolean isPendingWait(long nowMillis) {
+    return isWait() && dueMillis > nowMillis;
   }
 
   boolean isWait() {

@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A long wait that a slice's handler has requested, which a pause and resume of the group must end.
- * Used only by the serial tasks of its {@code GroupConsumer}.
+ * A slice's long backoff, or a long wait that its handler has requested, which a pause and resume
+ * of the group must end. Used only by the serial tasks of its {@code GroupConsumer}.
  *
  * <p>{@link StoredWaits} ends the waits that were in the log before the pause. The owner ends all
  * other waits. An owner can miss a short pause, but every pause and resume changes the generation
@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A wait after {@code UnfitInstanceException} is never stored.
  */
-final class RequestedWait {
+final class LongWait {
   private final ConsumeCall call;
 
   /** The generation of the log's last seek when the slice's last claim or delivery began. */
@@ -27,7 +27,7 @@ final class RequestedWait {
   private long dueMillis;
   private boolean isStored;
 
-  RequestedWait(ConsumeCall call) {
+  LongWait(ConsumeCall call) {
     this.call = call;
   }
 
@@ -65,7 +65,7 @@ final class RequestedWait {
       dueMillis = 0;
       return true;
     }
-    isStored = stored.isRequestedWait(call.ports().wallMillis());
+    isStored = stored.isPendingWait(call.ports().wallMillis());
     return false;
   }
 
