@@ -189,7 +189,7 @@ abstract class DatabaseFixture {
                 handler.handle(connection, record);
               }
             });
-    return log.consumeBatches(name, options, transactional::handle);
+    return log.consumeBatches(name, options, batch -> transactional.handle(batch));
   }
 
   void stopBilling(ConsumerFeed feed) {

@@ -67,7 +67,8 @@ public final class BrowserFixture {
                     .join(),
                 List.of(message("123e4567-e89b-12d3-a456-426614174000", "{}")));
         case "fail on a long key" -> failOnLongKey(node.createLog("uploads").join());
-        case "trim a reader's records" -> reader = trimAheadOfReader(node.createLog("events").join());
+        case "trim a reader's records" ->
+            reader = trimAheadOfReader(node.createLog("events").join());
         case "let a key wait" -> letKeyWait(node.createLog("hooks").join());
         case "move the reader" -> reader.commit(4).join();
         default -> throw new IllegalArgumentException("unknown command: " + command);
@@ -120,7 +121,8 @@ public final class BrowserFixture {
             throw RetryLaterException.forKey("the endpoint is down", Duration.ofHours(1));
           }
         });
-    ConsumeOptions slow = ConsumeOptions.DEFAULT.withBackoff(Duration.ofHours(1), Duration.ofHours(1));
+    ConsumeOptions slow =
+        ConsumeOptions.DEFAULT.withBackoff(Duration.ofHours(1), Duration.ofHours(1));
     log.consume("audit", slow, record -> failIf(true, "no archive"));
   }
 

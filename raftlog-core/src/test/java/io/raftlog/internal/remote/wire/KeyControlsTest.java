@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.KeyProgress;
-import io.raftlog.internal.format.entry.KeyProgress.Key;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.remote.proto.Control;
 import java.util.List;
@@ -18,9 +17,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class KeyControlsTest {
   private static final SubscriptionId SLICE = SubscriptionId.of("hooks").slice(1, 2);
   private static final long END = 100;
-  private static final Key KEY = new Key(3, 10, 40, 0);
+  private static final KeyProgress.Key KEY = new KeyProgress.Key(3, 10, 40, 0);
 
-  private static ControlRun commit(long ahead, long resume, Key... keys) {
+  private static ControlRun commit(long ahead, long resume, KeyProgress.Key... keys) {
     return new ControlRun.Position(SLICE, 7, 10)
         .withKeys(new KeyProgress(1, ahead, resume, 0, List.of(keys)));
   }
@@ -35,7 +34,7 @@ class KeyControlsTest {
   static List<Control> invalidCommits() {
     Key[] tooMany =
         IntStream.rangeClosed(0, KeyProgress.MAX_KEYS)
-            .mapToObj(hash -> new Key(hash, 10, 10, 0))
+            .mapToObj(hash -> new KeyProgress.Key(hash, 10, 10, 0))
             .toArray(Key[]::new);
     Control valid = Controls.encode(commit(50, 50, KEY));
     return List.of(
@@ -45,8 +44,8 @@ class KeyControlsTest {
         Controls.encode(commit(10, 10, KEY)),
         Controls.encode(commit(50, 51, KEY)),
         Controls.encode(commit(END + 1, 50, KEY)),
-        Controls.encode(commit(50, 50, new Key(3, 9, 40, 0))),
-        Controls.encode(commit(50, 50, new Key(3, 20, 19, 0))),
+        Controls.encode(commit(50, 50, new KeyProgress.Key(3, 9, 40, 0))),
+        Controls.encode(commit(50, 50, new KeyProgress.Key(3, 20, 19, 0))),
         valid.toBuilder().setConfirmed(5).build(),
         valid.toBuilder().setKeys(valid.getKeys().substring(0, 40)).build());
   }

@@ -6,7 +6,6 @@ import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.ControlRun.Seek.Mode;
 import io.raftlog.internal.format.entry.GoldenBytes;
 import io.raftlog.internal.format.entry.KeyProgress;
-import io.raftlog.internal.format.entry.KeyProgress.Key;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -17,8 +16,8 @@ import org.junit.jupiter.api.Test;
 class StoredKeysTest {
   private static final SubscriptionId GROUP = SubscriptionId.of("hooks");
   private static final SubscriptionId SLICE = GROUP.slice(1, 2);
-  private static final Key OLDEST = new Key(3, 10, 40, 1_000);
-  private static final Key SINGLE = new Key(5, 20, 20, 0);
+  private static final KeyProgress.Key OLDEST = new KeyProgress.Key(3, 10, 40, 1_000);
+  private static final KeyProgress.Key SINGLE = new KeyProgress.Key(5, 20, 20, 0);
   private static final KeyProgress KEYS = new KeyProgress(2, 50, 21, 1, List.of(OLDEST, SINGLE));
 
   private final PositionTable table = new PositionTable();
@@ -74,7 +73,7 @@ class StoredKeysTest {
   @Test
   void shouldKeepOnlyWhatLiesBeyondAPlainCommit() {
     table.apply(commitOf(25), ++index);
-    assertThat(slice().keys().keys()).containsExactly(new Key(3, 25, 40, 1_000));
+    assertThat(slice().keys().keys()).containsExactly(new KeyProgress.Key(3, 25, 40, 1_000));
     assertThat(slice().ahead()).isEqualTo(50);
 
     table.apply(commitOf(50), ++index);
@@ -93,7 +92,7 @@ class StoredKeysTest {
 
     assertThat(slice().position()).isEqualTo(11);
     assertThat(slice().ahead()).isEqualTo(51);
-    assertThat(slice().keys().keys()).containsExactly(new Key(3, 11, 40, 1_000));
+    assertThat(slice().keys().keys()).containsExactly(new KeyProgress.Key(3, 11, 40, 1_000));
   }
 
   @Test
