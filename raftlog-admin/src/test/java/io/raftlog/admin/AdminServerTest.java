@@ -15,6 +15,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -200,6 +201,9 @@ class AdminServerTest {
             "trim?log=orders&before=2&dryRun=true",
             "trim?log=orders&before=1&before=2",
             "subscriptions?log=orders&name=mails&action=remove&offset=1",
+            "subscriptions?log=orders&name=mails&action=seek&earliest=true&offset=1",
+            "subscriptions?log=orders&name=mails&action=rewind&earliest=true&offset=x",
+            "logs/create?log=other&minBytes=2000000&keepBytes=3000000",
             "members?action=add&old=n1&id=n2&address=n2")) {
       assertThat(call(server, TOKEN, "POST /v1/" + request, ""))
           .as(request)
@@ -231,6 +235,64 @@ class AdminServerTest {
     }
 
     assertThat(get("records?log=orders")).contains("\"endOffset\":0");
+  }
+
+  @Test
+  void shouldNameTheInvalidPartOfABody() throws IOException {
+    String valid = "'payloads':[{'text':'a'}]";
+    Map<String, String> messages =
+        Map.of(
+            "{" + valid + "," + valid + "}",
+            "repeated field payloads",
+            "{'payloads':[{'text':'a','text':'b'}]}",
+            "repeated field text",
+            "{'producerId':null," + valid + "}",
+            "unknown field producerId",
+            "{" + valid + "}{" + valid + "}",
+            "text follows the JSON object",
+            "{'payloads':[{'text':'a'},null]}",
+            "payloads[1] must not be null",
+            "{'headers':[null]," + valid + "}",
+            "headers[0] must not be null",
+            "{'payloads':[{'text':'a'},{'text':'" + "b".repeat(101) + "'}]}",
+            "record 2 of the 2 in this request is invalid: the payload is too large",
+            "{'key':{'text':'k'},'payloads':[{'text':'a'},{'text':'" + "b".repeat(100) + "'}]}",
+            "maxPayloadBytes is 100",
+            "{'producer':'p','sequence':9223372036854775806,'payloads':[{'text':'a'},{'text':'b'}]}",
+            "sequence must be from 0");
+    for (var each : messages.entrySet()) {
+      assertThat(post(each.getKey())).startsWith("HTTP/1.1 400").contains(each.getValue());
+    }
+
+    assertThat(get("records?log=orders")).contains("\"endOffset\":0");
+    assertThat(post("{'producer':null,'key':null," + valid + "}")).contains("\"offset\":0");
+  }
+
+  @Test
+  void shouldAcceptASequenceWithoutAProducerOnlyFromTheLastReleasesCommandLine()
+      throws IOException {
+    String route = "POST /v1/records?log=orders&timeoutMillis=10000";
+    String body = "{'sequence':7,'headers':[],'payloads':[{'text':'a'}]}".replace('\'', '"');
+
+    for (String agent : List.of("", "curl/8.5.0", "Java-http-client/17.0.9")) {
+      assertThat(call(server, TOKEN, route, "User-Agent: " + agent + "\r\n", body))
+          .as(agent)
+          .startsWith("HTTP/1.1 400");
+    }
+    assertThat(call(server, TOKEN, route, "User-Agent: Java/17.0.9\r\n", body))
+        .contains("\"offset\":0");
+  }
+
+  @Test
+  void shouldSeekToTheEarliestRecordAlthoughATrimHasPassedTheOffsetBesideIt() throws IOException {
+    post(payloads(5));
+    node.log("orders").subscription("mails").join().commit(4).join();
+    node.log("orders").trimBefore(2).join();
+    String seek = "POST /v1/subscriptions?log=orders&name=mails&action=seek&earliest=true";
+
+    for (String offset : List.of("", "&offset=1", "&offset=2")) {
+      assertThat(call(server, TOKEN, seek + offset, "")).contains("\"offset\":2");
+    }
   }
 
   @Test
@@ -275,10 +337,10 @@ class AdminServerTest {
   void shouldAppendNothingAfterARejectedRecord() throws IOException {
     assertThat(post("{'payloads':[{'text':'a'},{'text':'" + "b".repeat(101) + "'},{'text':'c'}]}"))
         .contains("maxPayloadBytes");
-    assertThat(post(payloads(1))).contains("\"offset\":1");
+    assertThat(post(payloads(1))).contains("\"offset\":0");
     assertThat(post("{'producer':'p','payloads':[{'text':'other'},{'text':'new'}]}"))
         .contains("REFUSED");
-    assertThat(get("records?log=orders")).contains("\"endOffset\":2");
+    assertThat(get("records?log=orders")).contains("\"endOffset\":1");
   }
 
   @Test
@@ -361,8 +423,20 @@ class AdminServerTest {
   }
 
   static String call(AdminServer to, String token, String route, String body) throws IOException {
+    return call(to, token, route, "", body);
+  }
+
+  private static String call(
+      AdminServer to, String token, String route, String headerLines, String body)
+      throws IOException {
     try (Socket socket = connect(to)) {
-      String head = route + " HTTP/1.0\r\nAuthorization: Bearer " + token + "\r\nContent-Length: ";
+      String head =
+          route
+              + " HTTP/1.0\r\n"
+              + headerLines
+              + "Authorization: Bearer "
+              + token
+              + "\r\nContent-Length: ";
       socket.getOutputStream().write((head + body.length() + "\r\n\r\n" + body).getBytes(UTF_8));
       return new String(socket.getInputStream().readAllBytes(), UTF_8);
     }

@@ -7,9 +7,9 @@ import io.raftlog.NodeId;
 import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.admin.internal.protocol.Appends;
-import io.raftlog.admin.internal.protocol.Bytes;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
+import io.raftlog.internal.shared.AppendChecks;
 import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.ProducerInternals;
 import java.io.IOException;
@@ -43,13 +43,13 @@ public final class Appender {
 
   public Appends.Outcome append(RaftLog log, Appends appends, AdminCall request)
       throws IOException {
-    validate(appends, request);
+    String id = appends.producer();
+    long first = Objects.requireNonNullElse(appends.sequence(), 0L);
+    checkAll(log, Objects.requireNonNullElse(id, sharedId), first, appends);
     // Do a linearizable read first. If the log has no quorum, the request then fails here, where it
     // is certain that nothing was appended.
     request.await(log.endOffset(Consistency.LINEARIZABLE));
-    String id = appends.producer();
     if (id != null) {
-      long first = Objects.requireNonNullElse(appends.sequence(), 0L);
       return send(appends, request, i -> log.append(id, first + i, appends.message(i)));
     }
     lock(request);
@@ -66,18 +66,20 @@ public final class Appender {
     }
   }
 
-  private static void validate(Appends appends, AdminCall request) {
-    // The last release's command line sends a sequence number even without a producer id. Unlike a
-    // typical script, it also always sends a list of headers and a timeout.
-    boolean isLastRelease =
-        appends.headers() != null && request.optional("timeoutMillis").isPresent();
-    if (appends.sequence() != null && appends.producer() == null && !isLastRelease) {
-      throw new IllegalArgumentException(
-          "\"sequence\" needs \"producer\"; without a producer id, a retry is stored again");
-    }
-    // Decode all payloads first, so that an invalid payload prevents the earlier appends too.
-    for (Bytes payload : appends.payloads()) {
-      var unused = payload.decode();
+  /** Checks all records first, so that an invalid record prevents the earlier appends too. */
+  private static void checkAll(RaftLog log, String producer, long firstSequence, Appends appends) {
+    int count = appends.payloads().size();
+    for (int i = 0; i < count; i++) {
+      try {
+        AppendChecks.of(log).checkAppend(producer, firstSequence + i, appends.message(i));
+      } catch (IllegalArgumentException e) {
+        throw count == 1
+            ? e
+            : new IllegalArgumentException(
+                "record %s of the %s in this request is invalid: %s"
+                    .formatted(i + 1, count, e.getMessage()),
+                e);
+      }
     }
   }
 

@@ -29,8 +29,8 @@ public final class SubscriptionChanges {
     CompletableFuture<?> call =
         switch (action) {
           case "skip" -> log.skip(name, request.offset("offset"));
-          case "seek" -> log.seek(name, target(request));
-          case "rewind" -> log.rewind(name, target(request));
+          case "seek" -> log.seek(name, target(log, request));
+          case "rewind" -> log.rewind(name, target(log, request));
           case "remove" ->
               remove(log, name)
                   .thenCompose(
@@ -46,8 +46,26 @@ public final class SubscriptionChanges {
     return new NodeView.Done(log.id(), offset, mayRewind ? RewindAdvice.SKIPS_APPLIED : null);
   }
 
-  private static StartAt target(AdminCall request) {
-    return request.flag("earliest") ? StartAt.earliest() : StartAt.offset(request.offset("offset"));
+  /**
+   * Returns the target of a move. With {@code earliest}, the command line also sends the start
+   * offset that it has shown to the operator. A trim may have passed that offset since, but a
+   * higher offset contradicts {@code earliest}.
+   */
+  private static StartAt target(RaftLog log, AdminCall request) throws IOException {
+    if (!request.flag("earliest")) {
+      return StartAt.offset(request.offset("offset"));
+    }
+    if (request.optional("offset").isPresent()) {
+      long offset = request.offset("offset");
+      request.await(log.endOffset(Consistency.LINEARIZABLE));
+      long start = log.status().startOffset();
+      if (offset > start) {
+        throw new IllegalArgumentException(
+            "offset %s contradicts earliest=true, because log %s begins at %s; specify only one of them"
+                .formatted(offset, log.id(), start));
+      }
+    }
+    return StartAt.earliest();
   }
 
   /**
