@@ -17,6 +17,7 @@ class OutboxStatusTest extends OrdersNodeTest {
     ConsumerFeed relay = orders.consume("outbox/shop", record -> {});
     relay.subscribed().join();
     assertThat(shell.ok("status")).containsPattern("outbox/shop +- +- +-");
+    assertThat(shell.ok("subscriptions")).containsPattern("outbox/shop +0 +- ");
 
     ConsumerInternals.of(relay).setOutboxBacklog(new OutboxBacklog(12, 3, Duration.ofHours(2)));
     until(() -> !LogReport.outboxesOf(orders.consumers()).isEmpty());
@@ -26,5 +27,6 @@ class OutboxStatusTest extends OrdersNodeTest {
 
     shell.ok("subscriptions pause orders outbox/shop");
     assertThat(shell.ok("status")).contains("is paused, so its rows (12 so far) wait");
+    assertThat(shell.ok("subscriptions")).containsPattern("outbox/shop +0 +12 rows .* 2h0m");
   }
 }
