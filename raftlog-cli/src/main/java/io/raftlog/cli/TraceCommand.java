@@ -158,7 +158,11 @@ final class TraceCommand extends Action {
           match.groups().stream()
               .map(
                   group ->
-                      List.of(group.name(), group.slice(), Words.of(group.state()), group.detail()))
+                      List.of(
+                          group.name(),
+                          group.slice(),
+                          Words.of(group.outcome() == null ? group.state() : group.outcome()),
+                          group.detail()))
               .toList());
     }
     terminal.text("");

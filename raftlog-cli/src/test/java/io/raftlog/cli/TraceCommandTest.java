@@ -46,8 +46,23 @@ class TraceCommandTest extends OrdersNodeTest {
             "Offset 3 (replay of 1)",
             "committed")
         .containsOnlyOnce("audit");
-    assertThat(shell.ok(TRACE + " --before 2")).contains("replayed or discarded");
+    assertThat(shell.ok(TRACE + " --before 2")).containsPattern("replayed +dead letter");
     assertThat(trace("--from 2").withEarlier(trace("--before 2"))).isEqualTo(trace("--from 0"));
+  }
+
+  @Test
+  void shouldCallARecordDiscardedOnlyIfNoCopyCanExist() {
+    shell.ok("append orders --key k bad1 bad2");
+    consume(ONE_ATTEMPT);
+    awaitCaughtUp(orders, "mails");
+    isFixed = true;
+    shell.ok("subscriptions discard orders mails failed --before 1 --yes");
+    shell.ok("subscriptions replay orders mails failed --all-groups --yes");
+
+    assertThat(shell.ok(TRACE))
+        .containsPattern("0 +discarded +dead letter at offset 0")
+        .doesNotContainPattern("0 +discarded +dead letter at offset 1");
+    assertThat(shell.ok("trace orders --offset 0")).containsPattern("0 +discarded +dead letter");
   }
 
   @Test

@@ -25,6 +25,7 @@ const STATES = {
   WAITING: badge("warn", "Waiting"),
   DEAD_LETTERED: badge("bad", "Dead-lettered"),
   REPLAYED: badge("neutral", "Replayed"),
+  DISCARDED: badge("neutral", "Discarded"),
   REPLAYED_OR_DISCARDED: badge("neutral", "Replayed or discarded"),
 };
 
@@ -114,7 +115,11 @@ function recordCard(log, { record, replayOf, groups }, refresh) {
   const deliveries = table(groups, [
     ["Group", ({ name }) => bounded(groupLink({ log, name })), "nowrap"],
     ["Slice", ({ slice }) => html`<span class="stacked-label">slice</span> ${slice}`, "number"],
-    ["State", ({ state, skipped }) => (skipped && state === "COMMITTED" ? badge("warn", "Skipped") : STATES[state])],
+    [
+      "State",
+      ({ state, outcome, skipped }) =>
+        skipped && state === "COMMITTED" ? badge("warn", "Skipped") : STATES[outcome ?? state],
+    ],
     ["Detail", detail, "wide"],
     ["Actions", actions, "nowrap"],
   ]);

@@ -7,6 +7,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.node.AdminCall;
 import io.raftlog.admin.internal.node.Groups;
 import io.raftlog.admin.internal.node.ScanBudget;
+import io.raftlog.admin.internal.protocol.DeadLetterView;
 import io.raftlog.admin.internal.protocol.TraceView;
 import io.raftlog.admin.internal.protocol.Words;
 import io.raftlog.internal.shared.deadletters.DeadLetterSource;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Finds the dead letters of some records of one log, in all dead-letter logs of a node. Owned by a
@@ -39,7 +41,8 @@ public final class DeadLetterSearch {
    * A record's newest dead letter in one group, with a possibly empty remark on what has since
    * happened to the dead letter.
    */
-  public record Found(TraceView.Failed letter, long timestamp, boolean isPending, String remark) {}
+  public record Found(
+      TraceView.Failed letter, StoredDeadLetter stored, boolean isPending, String remark) {}
 
   private record Target(String group, long offset) {}
 
@@ -96,6 +99,29 @@ public final class DeadLetterSearch {
 
   public Optional<Found> resultFor(String group, long offset) {
     return Optional.ofNullable(found.get(new Target(group, offset)));
+  }
+
+  /**
+   * Returns whether the found dead letters that are no longer pending were replayed or discarded,
+   * where the source log proves it.
+   */
+  public Map<TraceView.Failed, DeadLetterView.Outcome> outcomes() throws IOException {
+    Map<String, List<Found>> settledByLog =
+        found.values().stream()
+            .filter(each -> !each.isPending())
+            .collect(Collectors.groupingBy(each -> each.letter().log()));
+    Map<TraceView.Failed, DeadLetterView.Outcome> outcomes = new HashMap<>();
+    for (List<Found> settled : settledByLog.values()) {
+      Map<Long, DeadLetterView.Outcome> byOffset =
+          CopySearch.outcomesOf(settled.stream().map(Found::stored).toList(), log, request);
+      for (Found each : settled) {
+        DeadLetterView.Outcome outcome = byOffset.get(each.letter().offset());
+        if (outcome != null) {
+          outcomes.put(each.letter(), outcome);
+        }
+      }
+    }
+    return outcomes;
   }
 
   /**
@@ -172,10 +198,13 @@ public final class DeadLetterSearch {
           new Target(letter.source().group(), letter.sourceOffset().orElseThrow()),
           new Found(
               new TraceView.Failed(deadLetterLog.id(), letter.offset(), letter.rootCause()),
-              letter.content().timestamp(),
+              letter,
               isPending,
               remark(letter, readers, retries.failedGroups(letter.offset()))),
-          (first, second) -> first.timestamp() > second.timestamp() ? first : second);
+          (first, second) ->
+              first.stored().content().timestamp() > second.stored().content().timestamp()
+                  ? first
+                  : second);
     }
     return from == start && to == end
         ? Optional.empty()

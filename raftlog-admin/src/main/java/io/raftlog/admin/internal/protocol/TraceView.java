@@ -37,7 +37,7 @@ public record TraceView(
     DEAD_LETTERED,
     /** The record's dead letter is no longer pending, and its replayed copy was found. */
     REPLAYED,
-    /** The record's dead letter is no longer pending, and no replayed copy was found. */
+    /** The record's dead letter is no longer pending, and the trace lists no replayed copy. */
     REPLAYED_OR_DISCARDED
   }
 
@@ -50,12 +50,16 @@ public record TraceView(
   /**
    * A record's state in one group. {@code position} is the committed offset of the record's slice,
    * and {@code skipped} tells that a skip of the record was found.
+   *
+   * @param outcome in the state {@code REPLAYED_OR_DISCARDED}, which of the two has happened, if
+   *     the log proves it
    */
   public record Delivery(
       String name,
       int slice,
       long position,
       State state,
+      DeadLetterView.@Nullable Outcome outcome,
       String detail,
       @Nullable Failed deadLetter,
       @Nullable Long copyOffset,
@@ -66,6 +70,7 @@ public record TraceView(
           slice,
           position,
           State.REPLAYED,
+          null,
           "copy at offset %s; %s".formatted(offset, detail),
           deadLetter,
           offset,

@@ -14,6 +14,7 @@ import io.raftlog.admin.internal.deadletters.DeadLetterSearch;
 import io.raftlog.admin.internal.deadletters.StoredDeadLetter;
 import io.raftlog.admin.internal.node.AdminCall;
 import io.raftlog.admin.internal.node.Groups;
+import io.raftlog.admin.internal.protocol.DeadLetterView;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.RecordView;
@@ -98,6 +99,7 @@ public final class Trace {
           "log %s is not ready on member %s, so newer records and commits may be missing"
               .formatted(log.id(), node.id()));
     }
+    Map<TraceView.Failed, DeadLetterView.Outcome> outcomes = deadLetters.outcomes();
     List<ConsumerStatus> consumers = log.consumers();
     SkippedRecords skips = readSkips(scan.matches(), notes);
     List<TraceView.Match> matches = new ArrayList<>();
@@ -112,6 +114,7 @@ public final class Trace {
                   Objects.requireNonNull(keys.get(group.name())),
                   consumers,
                   deadLetters,
+                  outcomes,
                   skips));
         }
       }
@@ -166,6 +169,7 @@ public final class Trace {
       KeyStates keys,
       List<ConsumerStatus> consumers,
       DeadLetterSearch deadLetters,
+      Map<TraceView.Failed, DeadLetterView.Outcome> outcomes,
       @Nullable SkippedRecords skips)
       throws IOException {
     int slice = sliceOf(record, group);
@@ -203,6 +207,9 @@ public final class Trace {
         slice,
         position,
         state,
+        state == TraceView.State.REPLAYED_OR_DISCARDED
+            ? outcomes.get(failure.orElseThrow().letter())
+            : null,
         detail.toString(),
         failure.map(DeadLetterSearch.Found::letter).orElse(null),
         null,
