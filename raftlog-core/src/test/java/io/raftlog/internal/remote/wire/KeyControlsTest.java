@@ -32,10 +32,10 @@ class KeyControlsTest {
   }
 
   static List<Control> invalidCommits() {
-    Key[] tooMany =
+    KeyProgress.Key[] tooMany =
         IntStream.rangeClosed(0, KeyProgress.MAX_KEYS)
             .mapToObj(hash -> new KeyProgress.Key(hash, 10, 10, 0))
-            .toArray(Key[]::new);
+            .toArray(KeyProgress.Key[]::new);
     Control valid = Controls.encode(commit(50, 50, KEY));
     return List.of(
         Controls.encode(commit(50, 50)),
