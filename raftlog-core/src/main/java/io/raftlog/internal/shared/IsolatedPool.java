@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public class IsolatedPool extends ThreadPoolExecutor {
   private static final ThreadLocal<@Nullable Runnable> HANDED_OVER = new ThreadLocal<>();
 
+  @SuppressWarnings("this-escape") // The pool has no thread yet, so the call starts nothing.
   public IsolatedPool(
       int coreThreads,
       int maxThreads,
