@@ -46,13 +46,21 @@ public enum Row {
   WAITING_SINGLE(Setup.CLIENTS, "16 threads wait 10 ms for each record", 60, 60),
   /** A group reads a backlog repeatedly, and its handler waits for each batch. */
   WAITING_BATCH(Setup.CLIENTS, "16 threads wait 100 ms for each batch of up to 256", 60, 60),
+  /** The load of {@link #WAITING_SINGLE}, while the handler fails for 1% of the keys. */
+  KEYS_DOWN(Setup.CLIENTS, "10 of 1,024 keys are down", 70, 70),
   /** Writers that read the history of a key, and then append to it. */
   EVENTS(Setup.EVENTS, "64 writers read a key's events and append one", 150, 70),
   /** The work of {@link #EVENTS}, through blocking calls of {@code Decider.decide}. */
   DECIDE(Setup.EVENTS, "64 threads do the same through decide", 120, 70);
 
-  /** The name of the figure for throughput. For all other figures, lower is better. */
+  /** The name of the figure for throughput. */
   public static final String RATE = "records/s";
+
+  /** The name of the figure for the healthy keys that cannot finish while other keys are down. */
+  public static final String STOPPED = "% of the healthy keys that stop";
+
+  /** The name of the figure for the healthy keys' throughput, divided by that with no key down. */
+  public static final String RELATIVE_RATE = "healthy keys' throughput relative to no key down";
 
   /** The name of the figure for the median latency. */
   public static final String P50 = "median ms";
@@ -86,6 +94,11 @@ public enum Row {
     this.title = title;
     this.firstSeconds = firstSeconds;
     this.laterSeconds = laterSeconds;
+  }
+
+  /** Whether a higher value of the named figure is better than a lower value. */
+  public static boolean isHigherBetter(String figure) {
+    return figure.equals(RATE) || figure.equals(RELATIVE_RATE);
   }
 
   /** Returns the name of the figure for a percentile of the latency, such as {@link #P99}. */
@@ -131,6 +144,7 @@ public enum Row {
           PACED_5000,
           PACED_15000 ->
           List.of(P50, P99, CORES);
+      case KEYS_DOWN -> List.of(STOPPED, RELATIVE_RATE);
       case GROUPS -> List.of(CPU, ALLOCATED, SYNCS);
       case IDLE_GROUPS, STATUS, IDLE_LOGS -> List.of(CPU, ALLOCATED);
       case BULK_TEXT,
@@ -170,7 +184,7 @@ public enum Row {
 
   /** Whether this row's handler waits in each call, as if for a database. */
   public boolean hasWaitingHandler() {
-    return this == WAITING_SINGLE || this == WAITING_BATCH;
+    return this == WAITING_SINGLE || this == WAITING_BATCH || this == KEYS_DOWN;
   }
 
   /**

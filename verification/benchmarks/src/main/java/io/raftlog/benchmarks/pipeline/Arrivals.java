@@ -43,13 +43,19 @@ final class Arrivals {
     return passed.sum();
   }
 
+  /** Returns how many records of one key the group has handled or skipped. */
+  long count(int key) {
+    return handledByKey.get(key);
+  }
+
   /** The number of records that were lost, or overtaken by a later record with the same key. */
   long skipped() {
     return skipped.sum();
   }
 
-  long nanosSinceFirst() {
-    return System.nanoTime() - firstNanos;
+  /** The time at which the clock was started. */
+  long firstNanos() {
+    return firstNanos;
   }
 
   /**

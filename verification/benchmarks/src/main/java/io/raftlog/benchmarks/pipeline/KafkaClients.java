@@ -186,6 +186,7 @@ final class KafkaClients implements Clients {
     private final KafkaConsumer<ByteBuffer, ByteBuffer> consumer;
     private final Handler handler;
     private final Phaser rewound;
+    private final Map<TopicPartition, Long> resumeAtNanos = new HashMap<>();
     volatile int partitions;
     volatile boolean mustRewind;
     volatile boolean isClosed;
@@ -202,9 +203,10 @@ final class KafkaClients implements Clients {
     public void run() {
       try (consumer) {
         while (!isClosed) {
+          resumeDuePartitions();
           var records = consumer.poll(POLL);
           if (handler.maxBatch() == 1) {
-            records.forEach(record -> handler.handle(record.value()));
+            records.partitions().forEach(each -> handle(each, records.records(each)));
           } else if (!records.isEmpty()) {
             handler.handleBatch(records, ConsumerRecord::value);
           }
@@ -214,6 +216,34 @@ final class KafkaClients implements Clients {
             consumer.assignment().forEach(consumer::position);
             partitions = consumer.assignment().size();
           }
+        }
+      }
+    }
+
+    /**
+     * Handles one partition's records. If a key is down, seeks back to its record and pauses the
+     * partition. The consumer keeps polling, so it stays in its group and never commits past the
+     * record.
+     */
+    private void handle(
+        TopicPartition partition, List<ConsumerRecord<ByteBuffer, ByteBuffer>> records) {
+      for (var record : records) {
+        try {
+          handler.handle(record.value());
+        } catch (KeyDownException e) {
+          consumer.seek(partition, record.offset());
+          consumer.pause(List.of(partition));
+          resumeAtNanos.put(partition, System.nanoTime() + KeyDownException.DELAY.toNanos());
+          return;
+        }
+      }
+    }
+
+    private void resumeDuePartitions() {
+      for (var paused : Map.copyOf(resumeAtNanos).entrySet()) {
+        if (System.nanoTime() - paused.getValue() >= 0) {
+          resumeAtNanos.remove(paused.getKey());
+          consumer.resume(List.of(paused.getKey()));
         }
       }
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * Measures the rows of the comparison that have a consumer group, for one contender. The producer
@@ -30,7 +31,8 @@ public final class Pipeline {
   private static final List<WaitingLoad> WAITING_LOADS =
       List.of(
           new WaitingLoad(Row.WAITING_SINGLE, 4 * Arrivals.KEYS, 1, Duration.ofMillis(10)),
-          new WaitingLoad(Row.WAITING_BATCH, 96 * Arrivals.KEYS, 256, Duration.ofMillis(100)));
+          new WaitingLoad(Row.WAITING_BATCH, 96 * Arrivals.KEYS, 256, Duration.ofMillis(100)),
+          new WaitingLoad(Row.KEYS_DOWN, 4 * Arrivals.KEYS, 1, Duration.ofMillis(10)));
 
   private final Clients clients;
   private final Payloads payloads;
@@ -124,13 +126,24 @@ public final class Pipeline {
   }
 
   private void waiting(WaitingLoad load, int records) throws IOException, InterruptedException {
-    String topic = load.row().label();
-    fill(topic, records);
-    Clients.Handler handler =
-        new Clients.Handler(load.maxBatch(), () -> waitInHandler(load.delay()), this::count);
-    try (Clients.Group group = clients.group(topic, clients.consumersForAllPartitions(), handler)) {
-      meter.measure(load.row(), subject, time -> drain(group, records, time));
+    fill(load.row().label(), records);
+    if (load.row() == Row.KEYS_DOWN) {
+      OutageLoad outage = new OutageLoad(records, OutageLoad.SILENCE);
+      try (Clients.Group group = waitingGroup(load, outage::handle)) {
+        meter.measure(load.row(), subject, time -> outage.run(group::rewind));
+      }
+    } else {
+      try (Clients.Group group = waitingGroup(load, this::count)) {
+        meter.measure(load.row(), subject, time -> drain(group, records, time));
+      }
     }
+  }
+
+  private Clients.Group waitingGroup(WaitingLoad load, Consumer<ByteBuffer> onRecord)
+      throws InterruptedException {
+    Clients.Handler handler =
+        new Clients.Handler(load.maxBatch(), () -> waitInHandler(load.delay()), onRecord);
+    return clients.group(load.row().label(), clients.consumersForAllPartitions(), handler);
   }
 
   private void waitInHandler(Duration delay) {
@@ -164,7 +177,7 @@ public final class Pipeline {
       arrivals = new Arrivals();
       group.rewind();
       arrivals.await(records);
-      drainNanos += arrivals.nanosSinceFirst();
+      drainNanos += System.nanoTime() - arrivals.firstNanos();
       handled += records;
     } while (System.nanoTime() - startNanos < time.toNanos());
     return Map.of(Row.RATE, handled * 1e9 / drainNanos);

@@ -9,6 +9,7 @@ import io.raftlog.Producer;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
+import io.raftlog.RetryLaterException;
 import io.raftlog.StartAt;
 import io.raftlog.benchmarks.comparison.Row;
 import io.raftlog.benchmarks.contender.Contender;
@@ -87,7 +88,7 @@ final class RaftLogClients implements Clients {
             .map(
                 log ->
                     handler.maxBatch() == 1
-                        ? log.consume(name, options, record -> handler.handle(record.payload()))
+                        ? log.consume(name, options, record -> handle(handler, record))
                         : log.consumeBatches(
                             name,
                             options.withMaxBatch(handler.maxBatch()),
@@ -113,5 +114,13 @@ final class RaftLogClients implements Clients {
         afterClose.run();
       }
     };
+  }
+
+  private static void handle(Handler handler, LogRecord record) {
+    try {
+      handler.handle(record.payload());
+    } catch (KeyDownException e) {
+      throw RetryLaterException.forKey("the key is down", KeyDownException.DELAY, e);
+    }
   }
 }

@@ -89,7 +89,11 @@ final class ComparisonSection {
         "Through clients",
         "through-clients",
         row -> row.setup() == Setup.CLIENTS && !row.hasWaitingHandler() && !row.isUnderLoad());
-    section("A handler that waits", "waiting-handler", Row::hasWaitingHandler);
+    section(
+        "A handler that waits",
+        "waiting-handler",
+        row -> row.hasWaitingHandler() && row != Row.KEYS_DOWN);
+    section("Keys that are down", "keys-down", row -> row == Row.KEYS_DOWN);
     section("Event store", "event-store", row -> row.setup() == Setup.EVENTS);
     section("What groups and idle logs cost", "costs", Row::isCost);
     refusals();
@@ -216,7 +220,8 @@ final class ComparisonSection {
     long beaten =
         row.stream()
             .filter(
-                other -> figure.equals(Row.RATE) ? isBelow(other, spread) : isBelow(spread, other))
+                other ->
+                    Row.isHigherBetter(figure) ? isBelow(other, spread) : isBelow(spread, other))
             .count();
     return beaten > 0 && beaten == row.size() - 1;
   }
@@ -242,7 +247,7 @@ final class ComparisonSection {
                         .map(spread -> new Bars.Bar(title(one), syncs(one), spread))
                         .stream())
             .toList();
-    String better = figure.equals(Row.RATE) ? "higher" : "lower";
+    String better = Row.isHigherBetter(figure) ? "higher" : "lower";
     return bars.size() < 2
         ? Optional.empty()
         : Optional.of(

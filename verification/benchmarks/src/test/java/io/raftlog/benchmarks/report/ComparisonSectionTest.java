@@ -88,6 +88,22 @@ class ComparisonSectionTest {
   }
 
   @Test
+  void shouldMarkFewerStoppedKeysAndAHigherRelativeThroughputAsBest() throws IOException {
+    assertThat(pageOf(keysDown("raftlog", 40, 0.9), keysDown("kafka", 10, 0.5)))
+        .containsSubsequence(
+            "## Keys that are down",
+            "% of the healthy keys that stop | 40 | **10** |",
+            "relative to no key down | **0.90** | 0.50 |")
+        .doesNotContain("## A handler that waits", "## Through clients");
+  }
+
+  private static Series keysDown(String contender, double stopped, double relativeRate) {
+    Period period =
+        new Period(10, 10, 0, Map.of(Row.STOPPED, stopped, Row.RELATIVE_RATE, relativeRate));
+    return new Series(Row.KEYS_DOWN, contender, null, Collections.nCopies(3, period), null);
+  }
+
+  @Test
   void shouldShowLatencyUnderLoadAndRefuseARowThatMissedItsRate() throws IOException {
     String page =
         pageOf(
