@@ -6,7 +6,7 @@ import io.raftlog.OffsetTrimmedException;
 import io.raftlog.RaftLogClient;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
-import io.raftlog.internal.handles.ExportSubscription;
+import io.raftlog.internal.shared.ExportSubscription;
 import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.netty.NettyClients;
 import java.time.Duration;
@@ -149,7 +149,7 @@ final class Validation {
   private void checkSubscriptions(RaftLogClient client, SourceConfig config) {
     List<CompletableFuture<?>> checks = new ArrayList<>();
     for (String log : config.logs()) {
-      checks.add(new ExportSubscription(client.log(log), config.subscription()).checkPermission());
+      checks.add(ExportSubscription.of(client.log(log), config.subscription()).checkPermission());
     }
     long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
     for (CompletableFuture<?> check : checks) {

@@ -1,34 +1,22 @@
 package io.raftlog.internal.handles;
 
-import io.raftlog.RaftLog;
 import io.raftlog.StartAt;
 import io.raftlog.TooManySubscriptionsException;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.Subscribed;
+import io.raftlog.internal.shared.ExportSubscription;
 import io.raftlog.internal.shared.Printable;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A durable subscription that follows the offset that an exporter stores in another system (the
- * external offset). The Kafka Connect plugin, which bundles this module, uses it. Thread-safe.
- *
- * <p>The external offset advances only when a record is exported. The subscription must also
- * advance past internal records, such as snapshots and timers, or it would hold back retention on
- * an idle log. It can therefore be ahead of the external offset. After a trim, the exporter must be
- * able to tell this harmless gap from lost records.
- *
- * <p>The operation that takes ownership of a subscription, a <i>claim</i>, stores a normally random
- * number called the <i>nonce</i>. This class encodes the external offset in that number. Such a
- * nonce certifies that no record between the external offset and the committed offset needs
- * exporting. A seek, a skip or a claim by another owner replaces the nonce, which withdraws that
- * guarantee.
- *
- * <p>This class is internal, because a public API for it would be permanent and have one user.
+ * Implements {@link ExportSubscription}. A claim stores a normally random number, the <i>nonce</i>.
+ * This class encodes the external offset in that number, so anything that replaces the nonce
+ * withdraws the certificate. Thread-safe.
  */
-public final class ExportSubscription {
+final class ExportHandle implements ExportSubscription {
   /**
    * The mask that is XORed with an external offset to form a positive nonce. The nonces are stored
    * in logs, so the mask must not change.
@@ -44,25 +32,17 @@ public final class ExportSubscription {
   private final NodeLog log;
   private final SubscriptionId id;
 
-  /** Refers to a subscription on a log of a node or client, without creating or claiming it. */
-  public ExportSubscription(RaftLog log, String name) {
-    this.log = (NodeLog) log;
+  ExportHandle(NodeLog log, String name) {
+    this.log = log;
     this.id = SubscriptionId.of(name);
   }
 
-  /**
-   * Fails with {@link io.raftlog.AccessRefusedException} if a client may not use the subscription.
-   * Sends a commit that is always fenced, so it changes nothing.
-   */
+  @Override
   public CompletableFuture<?> checkPermission() {
     return log.writes.append(new ControlRun.Position(id, NO_GENERATION, 0));
   }
 
-  /**
-   * Returns the offset at which the export resumes, which is normally the external offset. If the
-   * subscription is further ahead, and its nonce certifies that nothing in between needs exporting,
-   * returns the subscription's committed offset instead.
-   */
+  @Override
   public long resumeOffset(long externalOffset) {
     Subscribed known = log.subscribed(id);
     return known != null && known.nonce() == nonceOf(externalOffset)
@@ -70,10 +50,7 @@ public final class ExportSubscription {
         : externalOffset;
   }
 
-  /**
-   * Returns the external offset that the subscription follows, or empty if it does not exist. If
-   * its nonce certifies no external offset, returns its committed offset.
-   */
+  @Override
   public OptionalLong externalOffset() {
     Subscribed known = log.subscribed(id);
     if (known == null) {
@@ -84,13 +61,7 @@ public final class ExportSubscription {
         certified >= 0 && certified < known.position() ? certified : known.position());
   }
 
-  /**
-   * Creates or moves the subscription. Has no effect if another change comes first, so call it
-   * periodically.
-   *
-   * @param toOffset the offset to commit; no record from the external offset up to this offset,
-   *     exclusive, may need exporting
-   */
+  @Override
   public CompletableFuture<?> tryMove(long externalOffset, long toOffset) {
     Subscribed known = log.subscribed(id);
     long nonce = nonceOf(externalOffset);
