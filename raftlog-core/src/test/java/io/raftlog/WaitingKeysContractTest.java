@@ -222,7 +222,8 @@ class WaitingKeysContractTest {
     ConsumerFeed feed = consume(TWO);
 
     soon(() -> feed.status().state() == State.BLOCKED && stored().ahead() == limit);
-    assertThat(feed.status().problem()).contains("no endpoint", "limit of 32 waiting keys");
+    assertThat(feed.status().problem())
+        .contains("no endpoint", "limit of 32 waiting keys", "more slices");
     assertThat(handled).isEmpty();
     down.remove(5);
     retryNow();

@@ -134,7 +134,7 @@ public record ConsumerProblem(
       long offset, String reason, int slice, int keys, boolean isFull) {
     String suffix =
         isFull
-            ? "; slice %2$s takes no new records, because it has reached the limit of %1$s waiting keys. To retry them now, pause and resume the group"
+            ? "; slice %2$s takes no new records, because it has reached the limit of %1$s waiting keys. Use more slices, or pause and resume the group to retry the keys now"
             : keys == 1
                 ? "; %s key waits in slice %s, and its other keys continue"
                 : "; %s keys wait in slice %s, and its other keys continue";
