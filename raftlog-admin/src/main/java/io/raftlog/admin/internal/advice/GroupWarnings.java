@@ -252,8 +252,7 @@ final class GroupWarnings {
     if (group.paused()) {
       return Optional.of(
           ReservedNames.isOutbox(group.name())
-              ? "%s is paused, so %s in the database"
-                  .formatted(subject, waitingRows(group, replicas))
+              ? pausedOutbox(subject, group, replicas)
               : "%s is paused, and lags by %s".formatted(subject, Words.count(lag, "record")));
     }
     if (ReservedNames.isConnector(group.name())) {
@@ -282,14 +281,18 @@ final class GroupWarnings {
         : Optional.of(format.formatted(subject, Words.count(lag, "record")));
   }
 
-  private static String waitingRows(GroupsView.Group outbox, List<NodeView.Log> replicas) {
+  private static String pausedOutbox(
+      String subject, GroupsView.Group outbox, List<NodeView.Log> replicas) {
     return replicas.stream()
         .flatMap(log -> log.consumers().stream())
         .filter(each -> each.name().equals(outbox.name()))
         .flatMap(each -> Stream.ofNullable(each.outbox()))
         .map(NodeView.Outbox::backlog)
         .max(Long::compare)
-        .map(rows -> "its rows (%s so far) wait".formatted(rows))
-        .orElse("its rows wait");
+        .map(
+            rows ->
+                "%s is paused, so its rows (%s so far) wait in the database"
+                    .formatted(subject, rows))
+        .orElseGet(() -> "%s is paused, so its rows wait in the database".formatted(subject));
   }
 }
