@@ -109,7 +109,7 @@
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
-            <!-- One jar with all dependencies, in a folder that can serve as a worker's plugin.path. -->
+            <!-- One jar, in a folder that can serve as a worker's plugin.path. Every worker supplies lz4-java. -->
             <id>plugin</id>
             <phase>package</phase>
             <goals>

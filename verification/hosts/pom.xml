@@ -96,5 +96,15 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>lz4</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.lz4</groupId>
+          <artifactId>lz4-java</artifactId>
+          <version>${host.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

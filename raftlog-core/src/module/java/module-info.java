@@ -5,12 +5,14 @@ import org.jspecify.annotations.NullMarked;
  * {@link io.raftlog.spi} what the author of a transport or a storage implements.
  */
 @NullMarked
-@SuppressWarnings("module") // The modules of the qualified export are compiled later.
+// The modules of the qualified export are compiled later, and lz4-java has no descriptor.
+@SuppressWarnings({"module", "requires-automatic"})
 module io.raftlog.core {
+  requires org.lz4.java;
   requires org.slf4j;
   requires static org.jspecify;
 
-  // For the protobuf and the LZ4 that the jar contains, relocated.
+  // For the protobuf that the jar contains, relocated.
   requires java.logging;
   requires jdk.unsupported;
 

@@ -41,7 +41,7 @@ class MinimizedJarTest {
     return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
       @Override
       protected Class<?> findClass(String name) throws ClassNotFoundException {
-        if (name.contains(".LZ4Java")) {
+        if (name.contains(".LZ4Java") || name.contains(".LZ4JNI")) {
           throw new ClassNotFoundException(name);
         }
         return super.findClass(name);

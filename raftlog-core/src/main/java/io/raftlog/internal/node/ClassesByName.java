@@ -16,7 +16,7 @@ public final class ClassesByName {
     } catch (LinkageError | AssertionError e) {
       throw new NodeStartException(
           NodeStartException.Reason.OTHER,
-          "cannot load raftlog's LZ4 compressor, whose classes are loaded by name. If the build removes unused classes, keep all of io.raftlog:* and org.rocksdb:*;"
+          "cannot load raftlog's LZ4 compressor, whose classes are loaded by name. If the build removes unused classes, keep all of io.raftlog:*, org.rocksdb:* and *:lz4-java;"
               + " with maven-shade's minimizeJar, give each a filter with <include>**</include>",
           e);
     }

@@ -25,7 +25,9 @@ class BundledLicensesIT {
   private static final List<Credit> CREDITS =
       List.of(
           new Credit("internal/protobuf/", "licenses/protobuf-java.txt", "Google"),
-          new Credit("internal/jpountz/", "licenses/lz4-java.txt", "Adrien Grand"),
+          new Credit("net/jpountz/", "NOTICE", "Adrien Grand"),
+          new Credit("net/jpountz/", "licenses/rocksdb/lz4.txt", "Yann Collet"),
+          new Credit("net/jpountz/", "licenses/rocksdb/xxhash.txt", "Yann Collet"),
           new Credit("io/netty/", "NOTICE", "The Netty Project"),
           new Credit("io/netty/", "licenses/netty/NOTICE.txt", "The Netty Project"),
           new Credit("io/netty/", "licenses/netty/LICENSE.txt", "Apache License"),

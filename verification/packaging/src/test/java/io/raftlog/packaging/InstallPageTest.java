@@ -15,7 +15,12 @@ class InstallPageTest {
   private static final Path PAGE = Path.of("..", "..", "docs", "use", "install.md");
 
   @ParameterizedTest
-  @CsvSource({"netty-handler, Netty", "slf4j-api, slf4j-api", "rocksdbjni, rocksdbjni"})
+  @CsvSource({
+    "netty-handler, Netty",
+    "slf4j-api, slf4j-api",
+    "rocksdbjni, rocksdbjni",
+    "lz4-java, lz4-java"
+  })
   void shouldListTheActualDependencyVersion(String jar, String row) throws IOException {
     Matcher version =
         Pattern.compile(jar + "-([0-9.]+[0-9])[^:;/\\\\]*\\.jar")

@@ -43,7 +43,7 @@ class ModulePathIT {
                 // are sufficient.
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "--illegal-native-access=deny",
-                "--enable-native-access=io.netty.common,rocksdbjni",
+                "--enable-native-access=io.netty.common,org.lz4.java,rocksdbjni",
                 "--add-modules",
                 EPOLL_MODULE,
                 "--module-path",
@@ -57,7 +57,7 @@ class ModulePathIT {
     // Gson can write a response only if raftlog-admin opens the package of its types.
     assertThat(output).contains("\"findings\":{\"problems\":[", "\"log\":\"orders\"");
     if (System.getProperty("os.name").equals("Linux")) {
-      assertThat(output).contains("backend=EPOLL");
+      assertThat(output).contains("backend=EPOLL").doesNotContain("Java codec for LZ4");
     }
   }
 

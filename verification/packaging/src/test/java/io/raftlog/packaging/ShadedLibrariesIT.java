@@ -10,9 +10,9 @@ import java.util.Properties;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the metadata by which scanners identify the shaded jars and the libraries in them. */
 class ShadedLibrariesIT {
@@ -33,10 +33,10 @@ class ShadedLibrariesIT {
     }
   }
 
-  @ParameterizedTest
+  @Test
   @Tag("jdk")
-  @ValueSource(strings = {"at.yawk.lz4/lz4-java", "com.google.protobuf/protobuf-java"})
-  void shouldDeclareShadedLibraryVersionsForVulnerabilityScanners(String library) throws Exception {
+  void shouldDeclareProtobufsVersionForVulnerabilityScanners() throws Exception {
+    String library = "com.google.protobuf/protobuf-java";
     try (JarFile jar =
         new JarFile(
             Path.of(RaftLog.class.getProtectionDomain().getCodeSource().getLocation().toURI())

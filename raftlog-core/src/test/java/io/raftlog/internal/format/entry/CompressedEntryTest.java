@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlog.internal.replica.log.LogEntry;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
-import net.jpountz.lz4.LZ4Factory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,33 +53,6 @@ class CompressedEntryTest {
       ByteBuffer entry = CompressedEntry.tryCompress(header, plain, limit);
 
       assertThat(entry).isEqualTo(limit < compressed.limit() ? null : compressed);
-    }
-  }
-
-  /** The production compressor may use Unsafe, so compare it with the bounds-checked compressor. */
-  @Test
-  void shouldWriteTheBlocksOfThePlainJavaCompressor() {
-    SplittableRandom random = new SplittableRandom(2);
-    for (int i = 0; i < 300; i++) {
-      byte[] payload = new byte[random.nextInt(1 << random.nextInt(1, 19))];
-      for (int at = 0; at < payload.length; ) {
-        int back = random.nextInt(Math.min(at, 70_000) + 1);
-        int end = Math.min(payload.length, at + 1 + random.nextInt(40));
-        for (; at < end; at++) {
-          payload[at] = back == 0 || back % 5 == 0 ? (byte) random.nextInt() : payload[at - back];
-        }
-      }
-      ByteBuffer entry = SampleEntries.single(payload);
-      byte[] block =
-          LZ4Factory.safeInstance().fastCompressor().compress(SampleEntries.bytes(entry));
-
-      ByteBuffer written = CompressedEntry.tryCompress(EntryLayout.header(entry), entry, 1 << 20);
-
-      assertThat(
-              written
-                  .slice(written.limit() - block.length, block.length)
-                  .mismatch(ByteBuffer.wrap(block)))
-          .isEqualTo(-1);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.raftlog.simulation.cluster;
 
+import io.raftlog.internal.format.entry.Lz4;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.internal.replica.Replica;
@@ -14,6 +15,17 @@ import org.jspecify.annotations.Nullable;
  * violation. Owned by the run's thread.
  */
 public final class World {
+  static {
+    // The sizes of compressed entries affect a run. The Java codec writes the same blocks on every
+    // platform, so that a seed replays anywhere.
+    System.setProperty(Lz4.NATIVE_PROPERTY, "false");
+    if (Lz4.isNative()) {
+      throw new IllegalStateException(
+          "the simulator needs LZ4's Java codec, but the native codec is loaded; pass -D%s=false"
+              .formatted(Lz4.NATIVE_PROPERTY));
+    }
+  }
+
   public final Settings settings;
   public final EventQueue queue = new EventQueue();
   public final Counters counters = new Counters();
