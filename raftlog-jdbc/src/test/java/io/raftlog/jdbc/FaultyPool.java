@@ -28,6 +28,8 @@ final class FaultyPool implements AutoCloseable {
     void before(String call, Connection physical) throws Exception;
   }
 
+  private static final int CHECK_MILLIS = 5_000;
+
   volatile Hook hook = (call, physical) -> {};
   volatile boolean isDown;
   final Semaphore free;
@@ -105,12 +107,17 @@ final class FaultyPool implements AutoCloseable {
       physical.close();
       return;
     }
-    if (physical.getAutoCommit()
-        || physical.getNetworkTimeout() != networkTimeout
-        || physical.getTransactionIsolation() != Connection.TRANSACTION_SERIALIZABLE) {
-      returnedChanged.incrementAndGet();
+    boolean isChanged = physical.getAutoCommit() || physical.getNetworkTimeout() != networkTimeout;
+    try {
+      // Reading the isolation level is a query, which must not hang if a test has silenced the
+      // link.
+      physical.setNetworkTimeout(Runnable::run, CHECK_MILLIS);
+      isChanged |= physical.getTransactionIsolation() != Connection.TRANSACTION_SERIALIZABLE;
+      physical.setNetworkTimeout(Runnable::run, networkTimeout);
+      idle.add(physical);
+    } finally {
+      returnedChanged.addAndGet(isChanged ? 1 : 0);
     }
-    idle.add(physical);
   }
 
   @Override
