@@ -20,6 +20,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import io.raftlog.StartAt;
 import io.raftlog.harness.FreePorts;
+import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.jdbc.Database;
 import io.raftlog.micrometer.RaftLogMetrics;
 import io.raftlog.netty.NettyClients;
@@ -230,7 +231,7 @@ class NothingGrowsTest {
 
     assertThat(queries)
         .extracting(query -> query.method().getName())
-        .contains("statuses", "status", "groups", "clients", "keyIndex", "problem", "node", "log");
+        .contains("statuses", "status", "groups", "clients", "replica", "problem", "node", "log");
     assertNothingGrows(30, ALL_CLASSES, () -> poll(queries));
   }
 
@@ -409,12 +410,16 @@ class NothingGrowsTest {
     subjects.addAll(on.get(Table.class).elections());
     if (on.logs() instanceof RaftLogNode member) {
       subjects.add(member.members());
+      subjects.add(NodeInternals.of(member));
       subjects.add(member.findReplicated("table").orElseThrow());
     }
     return subjects;
   }
 
-  /** Returns the methods of raftlog's public types that can be called on the subjects. */
+  /**
+   * Returns the methods of raftlog's public types, and of a node's internals, that can be called on
+   * the subjects.
+   */
   private static Stream<Method> methodsOf(List<Object> subjects) {
     return subjects.stream()
         .flatMap(
@@ -422,7 +427,10 @@ class NothingGrowsTest {
                 Stream.concat(
                     Stream.of(subject.getClass()),
                     ClassUtils.getAllInterfacesAsSet(subject).stream()))
-        .filter(type -> type.getName().matches("io\\.raftlog\\.(?!.*internal).*"))
+        .filter(
+            type ->
+                type.getName().matches("io\\.raftlog\\.(?!.*internal).*")
+                    || type == NodeInternals.class)
         .filter(type -> Modifier.isPublic(type.getModifiers()))
         .flatMap(type -> Stream.of(type.getMethods()))
         .filter(method -> !Modifier.isStatic(method.getModifiers()));
