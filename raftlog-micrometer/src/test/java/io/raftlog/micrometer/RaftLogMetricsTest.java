@@ -257,11 +257,8 @@ class RaftLogMetricsTest {
     Producer producer = node.log("orders").producer("p").get();
     network.isolate(node.id());
 
-    long refused =
-        Stream.generate(() -> producer.append(new byte[1]))
-            .limit(16_400)
-            .filter(CompletableFuture::isCompletedExceptionally)
-            .count();
+    var appends = Stream.generate(() -> producer.append(new byte[1])).limit(16_400).toList();
+    long refused = appends.stream().filter(CompletableFuture::isCompletedExceptionally).count();
 
     assertThat(
             (long)
@@ -273,6 +270,10 @@ class RaftLogMetricsTest {
                     "backpressure"))
         .isPositive()
         .isEqualTo(refused);
+
+    // A node's close would report the appends that are still in flight.
+    network.heal();
+    appends.forEach(append -> append.handle((result, thrown) -> thrown).join());
   }
 
   @Test
