@@ -190,8 +190,13 @@ class DeadLettersTest {
   private void consume(TestCluster cluster, Object... values) {
     try (Application application = new Application(cluster.leader(), billing)) {
       cluster.await(application.template.appendAll("orders", List.of(values)));
-      cluster.await(() -> isConsumed(cluster) && cluster.log("dead").subscriptions().isEmpty());
+      cluster.await(() -> isConsumed(cluster) && !hasRetentionHold(cluster));
     }
+  }
+
+  private static boolean hasRetentionHold(TestCluster cluster) {
+    return cluster.log("dead").subscriptions().stream()
+        .anyMatch(status -> status.name().startsWith("dead-letters"));
   }
 
   private static boolean isConsumed(TestCluster cluster) {

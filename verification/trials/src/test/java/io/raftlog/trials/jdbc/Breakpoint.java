@@ -33,6 +33,12 @@ final class Breakpoint {
 
   private final String name;
   private final Path triedSteps;
+
+  /**
+   * Executes the test's commands, so it must pass the check of the tables at a consumer's start.
+   */
+  private final Thread commandThread = Thread.currentThread();
+
   private final ThreadLocal<String> lastCall = ThreadLocal.withInitial(() -> "the start");
   private Predicate<String> condition = step -> false;
   private CompletableFuture<Void> released = new CompletableFuture<>();
@@ -75,7 +81,7 @@ final class Breakpoint {
   private void reach(String step) throws IOException {
     CompletableFuture<Void> suspension;
     synchronized (this) {
-      if (!condition.test(step)) {
+      if (commandThread.equals(Thread.currentThread()) || !condition.test(step)) {
         return;
       }
       clear();
