@@ -135,7 +135,11 @@ class MemberLevelsTest {
     assertThat(nodes).allMatch(node -> node.usedFeatureLevel("log").orElseThrow() == 13);
 
     levelOfN3 = FeatureLevels.OWN;
-    TestCluster.repeated(() -> log.rewind("mails", StartAt.earliest()));
+    // The call is rejected until this member has learned the new level from a message.
+    await()
+        .atMost(SOON)
+        .ignoreExceptions()
+        .untilAsserted(() -> get(log.rewind("mails", StartAt.earliest())));
     assertThat(nodes.get(0).usedFeatureLevel("log")).hasValue(FeatureLevels.OWN);
   }
 
