@@ -7,7 +7,7 @@ import io.raftlog.RaftLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Compression works with the native library, also if the host's Kafka brings another LZ4 jar. */
+/** Compression works with the native library, even if the host's Kafka brings another LZ4 jar. */
 public final class BesideLz4 {
 
   private BesideLz4() {}
