@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.management.ThreadMXBean;
 import io.raftlog.internal.handles.NodeLog;
-import io.raftlog.internal.handles.port.LogPort;
+import io.raftlog.internal.port.LogPort;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;

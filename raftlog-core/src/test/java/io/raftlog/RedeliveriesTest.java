@@ -4,8 +4,8 @@ import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.raftlog.internal.backup.SeekHistory;
-import io.raftlog.internal.backup.SeekRedeliveries;
+import io.raftlog.internal.deadletters.SeekHistory;
+import io.raftlog.internal.deadletters.SeekRedeliveries;
 import io.raftlog.internal.shared.NodeInternals;
 import java.io.IOException;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.raftlog.jdbc;
 
-import io.raftlog.internal.shared.DeadLetterGuard;
+import io.raftlog.internal.shared.deadletters.DeadLetterGuard;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

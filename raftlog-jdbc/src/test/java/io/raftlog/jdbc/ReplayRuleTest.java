@@ -3,7 +3,7 @@ package io.raftlog.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.raftlog.internal.shared.DeadLetterGuard;
+import io.raftlog.internal.shared.deadletters.DeadLetterGuard;
 import io.raftlog.jdbc.ReplayRule.Failure;
 import io.raftlog.jdbc.ReplayRule.Gap;
 import io.raftlog.jdbc.ReplayRule.History;

@@ -1,7 +1,7 @@
 package io.raftlog.rocksdb;
 
-import io.raftlog.rocksdb.index.Batch;
-import io.raftlog.rocksdb.wal.DurableMark;
+import io.raftlog.rocksdb.internal.index.Batch;
+import io.raftlog.rocksdb.internal.wal.DurableMark;
 import java.io.IOException;
 import org.rocksdb.RocksDBException;
 

@@ -1,9 +1,9 @@
 package io.raftlog.rocksdb;
 
-import io.raftlog.rocksdb.index.Batch;
-import io.raftlog.rocksdb.index.Database;
-import io.raftlog.rocksdb.index.Layout;
-import io.raftlog.rocksdb.wal.EntryLocation;
+import io.raftlog.rocksdb.internal.index.Batch;
+import io.raftlog.rocksdb.internal.index.Database;
+import io.raftlog.rocksdb.internal.index.Layout;
+import io.raftlog.rocksdb.internal.wal.EntryLocation;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.NavigableSet;

@@ -1,11 +1,11 @@
 package io.raftlog.rocksdb;
 
 import io.raftlog.rocksdb.EntryMover.Step;
-import io.raftlog.rocksdb.files.DamagedFiles;
-import io.raftlog.rocksdb.files.DiskGauge;
-import io.raftlog.rocksdb.files.DurableFiles;
-import io.raftlog.rocksdb.wal.EntryCounter;
-import io.raftlog.rocksdb.wal.WalDirectory;
+import io.raftlog.rocksdb.internal.files.DamagedFiles;
+import io.raftlog.rocksdb.internal.files.DiskGauge;
+import io.raftlog.rocksdb.internal.files.DurableFiles;
+import io.raftlog.rocksdb.internal.wal.EntryCounter;
+import io.raftlog.rocksdb.internal.wal.WalDirectory;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.raftlog.rocksdb;
 
 import io.raftlog.internal.shared.ModuleWaits;
-import io.raftlog.rocksdb.index.Batch;
+import io.raftlog.rocksdb.internal.index.Batch;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 

@@ -1,10 +1,10 @@
 package io.raftlog.rocksdb;
 
-import io.raftlog.rocksdb.index.Batch;
-import io.raftlog.rocksdb.index.Database;
-import io.raftlog.rocksdb.index.Family;
-import io.raftlog.rocksdb.index.Layout;
-import io.raftlog.rocksdb.index.Trim;
+import io.raftlog.rocksdb.internal.index.Batch;
+import io.raftlog.rocksdb.internal.index.Database;
+import io.raftlog.rocksdb.internal.index.Family;
+import io.raftlog.rocksdb.internal.index.Layout;
+import io.raftlog.rocksdb.internal.index.Trim;
 import java.util.concurrent.CompletableFuture;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;

@@ -1,7 +1,7 @@
 package io.raftlog.rocksdb;
 
-import io.raftlog.rocksdb.index.Database;
-import io.raftlog.rocksdb.index.Layout;
+import io.raftlog.rocksdb.internal.index.Database;
+import io.raftlog.rocksdb.internal.index.Layout;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;

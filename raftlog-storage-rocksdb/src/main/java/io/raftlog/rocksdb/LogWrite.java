@@ -1,6 +1,6 @@
 package io.raftlog.rocksdb;
 
-import io.raftlog.rocksdb.index.Batch;
+import io.raftlog.rocksdb.internal.index.Batch;
 import io.raftlog.spi.StorageWrite;
 import io.raftlog.spi.StoredEntry;
 import java.nio.ByteBuffer;

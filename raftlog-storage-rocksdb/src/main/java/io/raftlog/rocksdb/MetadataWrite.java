@@ -1,7 +1,7 @@
 package io.raftlog.rocksdb;
 
-import io.raftlog.rocksdb.index.Batch;
-import io.raftlog.rocksdb.index.Database;
+import io.raftlog.rocksdb.internal.index.Batch;
+import io.raftlog.rocksdb.internal.index.Database;
 import java.util.concurrent.CompletableFuture;
 import org.rocksdb.RocksDBException;
 

@@ -1,10 +1,10 @@
 package io.raftlog.rocksdb;
 
-import io.raftlog.rocksdb.index.Database;
-import io.raftlog.rocksdb.index.Layout;
-import io.raftlog.rocksdb.wal.EntryLocation;
-import io.raftlog.rocksdb.wal.WalDirectory;
-import io.raftlog.rocksdb.wal.WalRecord;
+import io.raftlog.rocksdb.internal.index.Database;
+import io.raftlog.rocksdb.internal.index.Layout;
+import io.raftlog.rocksdb.internal.wal.EntryLocation;
+import io.raftlog.rocksdb.internal.wal.WalDirectory;
+import io.raftlog.rocksdb.internal.wal.WalRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;

@@ -1,6 +1,6 @@
 package io.raftlog.rocksdb;
 
-import io.raftlog.rocksdb.index.Batch;
+import io.raftlog.rocksdb.internal.index.Batch;
 import org.rocksdb.RocksDBException;
 
 /** A change that is queued for the writer thread, which calls every method. */

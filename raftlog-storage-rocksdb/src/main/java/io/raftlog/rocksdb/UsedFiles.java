@@ -1,9 +1,9 @@
 package io.raftlog.rocksdb;
 
-import io.raftlog.rocksdb.index.Database;
-import io.raftlog.rocksdb.index.Layout;
-import io.raftlog.rocksdb.wal.EntryLocation;
-import io.raftlog.rocksdb.wal.WalDirectory;
+import io.raftlog.rocksdb.internal.index.Database;
+import io.raftlog.rocksdb.internal.index.Layout;
+import io.raftlog.rocksdb.internal.wal.EntryLocation;
+import io.raftlog.rocksdb.internal.wal.WalDirectory;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;

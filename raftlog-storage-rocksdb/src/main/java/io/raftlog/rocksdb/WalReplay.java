@@ -1,9 +1,9 @@
 package io.raftlog.rocksdb;
 
-import io.raftlog.rocksdb.index.Database;
-import io.raftlog.rocksdb.wal.EntryLocation;
-import io.raftlog.rocksdb.wal.WalRecord;
-import io.raftlog.rocksdb.wal.WalRecovery;
+import io.raftlog.rocksdb.internal.index.Database;
+import io.raftlog.rocksdb.internal.wal.EntryLocation;
+import io.raftlog.rocksdb.internal.wal.WalRecord;
+import io.raftlog.rocksdb.internal.wal.WalRecovery;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.rocksdb.RocksDBException;

@@ -3,9 +3,9 @@ package io.raftlog.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlog.rocksdb.index.Batch;
-import io.raftlog.rocksdb.index.NativeLibrary;
-import io.raftlog.rocksdb.wal.WalRecord;
+import io.raftlog.rocksdb.internal.index.Batch;
+import io.raftlog.rocksdb.internal.index.NativeLibrary;
+import io.raftlog.rocksdb.internal.wal.WalRecord;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

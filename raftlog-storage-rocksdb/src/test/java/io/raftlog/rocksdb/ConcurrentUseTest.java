@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlog.rocksdb.wal.DurableMark;
-import io.raftlog.rocksdb.wal.WalDirectory;
+import io.raftlog.rocksdb.internal.wal.DurableMark;
+import io.raftlog.rocksdb.internal.wal.WalDirectory;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StorageListener;
 import io.raftlog.spi.StorageWrite;

@@ -1,9 +1,9 @@
 package io.raftlog.rocksdb;
 
 import io.raftlog.NodeId;
-import io.raftlog.rocksdb.files.DurableFiles;
-import io.raftlog.rocksdb.wal.WalDirectory;
-import io.raftlog.rocksdb.wal.WalFile;
+import io.raftlog.rocksdb.internal.files.DurableFiles;
+import io.raftlog.rocksdb.internal.wal.WalDirectory;
+import io.raftlog.rocksdb.internal.wal.WalFile;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

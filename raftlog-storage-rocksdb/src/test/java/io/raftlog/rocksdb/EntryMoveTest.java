@@ -2,11 +2,11 @@ package io.raftlog.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.rocksdb.files.StorageSettings;
-import io.raftlog.rocksdb.index.Batch;
-import io.raftlog.rocksdb.index.Database;
-import io.raftlog.rocksdb.index.DatabaseOptions;
-import io.raftlog.rocksdb.index.NativeLibrary;
+import io.raftlog.rocksdb.internal.files.StorageSettings;
+import io.raftlog.rocksdb.internal.index.Batch;
+import io.raftlog.rocksdb.internal.index.Database;
+import io.raftlog.rocksdb.internal.index.DatabaseOptions;
+import io.raftlog.rocksdb.internal.index.NativeLibrary;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.raftlog.rocksdb.wal.WalDirectory;
+import io.raftlog.rocksdb.internal.wal.WalDirectory;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StoredEntry;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlog.NodeStartException;
-import io.raftlog.rocksdb.files.DurableFiles;
-import io.raftlog.rocksdb.files.UserPaths;
+import io.raftlog.rocksdb.internal.files.DurableFiles;
+import io.raftlog.rocksdb.internal.files.UserPaths;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,6 +1,6 @@
 package io.raftlog.rocksdb;
 
-import io.raftlog.rocksdb.files.DirectoryLock;
+import io.raftlog.rocksdb.internal.files.DirectoryLock;
 import java.io.IOException;
 import java.nio.file.Path;
 

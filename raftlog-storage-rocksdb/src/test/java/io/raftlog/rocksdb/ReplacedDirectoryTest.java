@@ -3,7 +3,7 @@ package io.raftlog.rocksdb;
 import static io.raftlog.rocksdb.TestLog.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.rocksdb.files.DurableFiles;
+import io.raftlog.rocksdb.internal.files.DurableFiles;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.raftlog.rocksdb;
 
-import io.raftlog.rocksdb.files.DurableFiles;
-import io.raftlog.rocksdb.wal.WalDirectory;
+import io.raftlog.rocksdb.internal.files.DurableFiles;
+import io.raftlog.rocksdb.internal.wal.WalDirectory;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.testkit.StorageContract;
 import java.io.FileNotFoundException;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
 import io.raftlog.NodeStartException.Reason;
-import io.raftlog.rocksdb.wal.WalDirectory;
+import io.raftlog.rocksdb.internal.wal.WalDirectory;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StoredEntry;
 import io.raftlog.spi.StoredState;

@@ -3,10 +3,10 @@ package io.raftlog.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlog.rocksdb.files.StorageSettings;
-import io.raftlog.rocksdb.index.Database;
-import io.raftlog.rocksdb.index.DatabaseOptions;
-import io.raftlog.rocksdb.index.Layout;
+import io.raftlog.rocksdb.internal.files.StorageSettings;
+import io.raftlog.rocksdb.internal.index.Database;
+import io.raftlog.rocksdb.internal.index.DatabaseOptions;
+import io.raftlog.rocksdb.internal.index.Layout;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

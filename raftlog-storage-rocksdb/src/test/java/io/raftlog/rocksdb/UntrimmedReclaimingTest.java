@@ -3,7 +3,7 @@ package io.raftlog.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlog.rocksdb.wal.WalDirectory;
+import io.raftlog.rocksdb.internal.wal.WalDirectory;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.NodeStartException;
 import io.raftlog.NodeStartException.Reason;
-import io.raftlog.rocksdb.files.StorageSettings;
-import io.raftlog.rocksdb.index.Database;
-import io.raftlog.rocksdb.index.DatabaseOptions;
-import io.raftlog.rocksdb.index.Layout;
-import io.raftlog.rocksdb.wal.EntryLocation;
+import io.raftlog.rocksdb.internal.files.StorageSettings;
+import io.raftlog.rocksdb.internal.index.Database;
+import io.raftlog.rocksdb.internal.index.DatabaseOptions;
+import io.raftlog.rocksdb.internal.index.Layout;
+import io.raftlog.rocksdb.internal.wal.EntryLocation;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

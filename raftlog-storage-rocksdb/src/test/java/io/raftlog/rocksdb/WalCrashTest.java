@@ -2,11 +2,11 @@ package io.raftlog.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.rocksdb.files.DurableFiles;
-import io.raftlog.rocksdb.wal.WalDirectory;
-import io.raftlog.rocksdb.wal.WalRecord;
-import io.raftlog.rocksdb.wal.WalRecovery;
-import io.raftlog.rocksdb.wal.WriteAheadLog;
+import io.raftlog.rocksdb.internal.files.DurableFiles;
+import io.raftlog.rocksdb.internal.wal.WalDirectory;
+import io.raftlog.rocksdb.internal.wal.WalRecord;
+import io.raftlog.rocksdb.internal.wal.WalRecovery;
+import io.raftlog.rocksdb.internal.wal.WriteAheadLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import io.netty.channel.unix.Errors.NativeIoException;
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
 import io.raftlog.NodeStartException.Reason;
-import io.raftlog.netty.address.Address;
+import io.raftlog.netty.internal.address.Address;
 import java.net.BindException;
 
 /**

@@ -2,7 +2,7 @@ package io.raftlog.netty;
 
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
-import io.raftlog.netty.address.Address;
+import io.raftlog.netty.internal.address.Address;
 import io.raftlog.tls.Certificates;
 import io.raftlog.tls.TlsKeys;
 import java.security.cert.CertificateParsingException;

@@ -5,7 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.raftlog.NodeId;
-import io.raftlog.netty.frame.PacketHeader;
+import io.raftlog.netty.internal.frame.PacketHeader;
 import io.raftlog.spi.Frame;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.raftlog.netty;
 
 import io.netty.channel.EventLoop;
-import io.raftlog.netty.address.Address;
-import io.raftlog.netty.address.HostResolver;
+import io.raftlog.netty.internal.address.Address;
+import io.raftlog.netty.internal.address.HostResolver;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

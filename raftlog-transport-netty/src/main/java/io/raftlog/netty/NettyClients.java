@@ -1,7 +1,7 @@
 package io.raftlog.netty;
 
 import io.netty.util.NetUtil;
-import io.raftlog.netty.address.Address;
+import io.raftlog.netty.internal.address.Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;

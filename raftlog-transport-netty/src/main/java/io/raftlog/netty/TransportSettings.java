@@ -1,7 +1,7 @@
 package io.raftlog.netty;
 
-import io.raftlog.netty.address.Address;
-import io.raftlog.netty.address.HostLookup;
+import io.raftlog.netty.internal.address.Address;
+import io.raftlog.netty.internal.address.HostLookup;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

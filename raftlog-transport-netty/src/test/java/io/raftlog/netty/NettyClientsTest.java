@@ -18,7 +18,7 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.StartAt;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
-import io.raftlog.netty.address.Address;
+import io.raftlog.netty.internal.address.Address;
 import io.raftlog.tls.Certificates;
 import io.raftlog.tls.TlsKeys;
 import java.net.InetAddress;

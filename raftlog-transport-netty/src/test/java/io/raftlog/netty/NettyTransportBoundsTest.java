@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlog.NodeId;
-import io.raftlog.netty.frame.FrameCursor;
-import io.raftlog.netty.frame.PacketHeader;
+import io.raftlog.netty.internal.frame.FrameCursor;
+import io.raftlog.netty.internal.frame.PacketHeader;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.Frame.Priority;
 import java.io.IOException;

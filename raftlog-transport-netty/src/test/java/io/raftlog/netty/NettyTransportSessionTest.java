@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlog.NodeId;
 import io.raftlog.netty.HandshakeMessage.Kind;
-import io.raftlog.netty.frame.PacketHeader;
+import io.raftlog.netty.internal.frame.PacketHeader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.NodeId;
-import io.raftlog.netty.address.Address;
-import io.raftlog.netty.address.HostLookup;
+import io.raftlog.netty.internal.address.Address;
+import io.raftlog.netty.internal.address.HostLookup;
 import io.raftlog.spi.TransportContext;
 import java.io.Closeable;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.raftlog.netty;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.raftlog.netty.frame.PacketHeader;
+import io.raftlog.netty.internal.frame.PacketHeader;
 import io.raftlog.spi.Frame;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;

@@ -2,7 +2,7 @@ package io.raftlog.netty;
 
 import io.netty.buffer.Unpooled;
 import io.raftlog.NodeId;
-import io.raftlog.netty.frame.PacketHeader;
+import io.raftlog.netty.internal.frame.PacketHeader;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;

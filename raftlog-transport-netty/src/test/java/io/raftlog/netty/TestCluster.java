@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
-import io.raftlog.netty.address.Address;
+import io.raftlog.netty.internal.address.Address;
 import io.raftlog.spi.Frame;
 import io.raftlog.spi.TransportContext;
 import io.raftlog.testkit.FreePorts;

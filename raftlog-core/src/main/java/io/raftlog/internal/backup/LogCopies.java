@@ -1,7 +1,7 @@
 package io.raftlog.internal.backup;
 
-import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.format.entry.MalformedEntryException;
+import io.raftlog.internal.raft.state.HardState;
 import io.raftlog.internal.replica.log.Checkpoint;
 import io.raftlog.internal.replica.log.ImportState;
 import io.raftlog.internal.replica.log.LogEntry;

@@ -38,7 +38,8 @@ public final class LogExport {
   static final int READ_BYTES = 1 << 20;
   private static final long POLL_MILLIS = 100;
 
-  interface Entries {
+  /** Reads a log's stored entries, starting at an index. */
+  public interface Entries {
     List<LogEntry> from(long index) throws IOException;
   }
 

@@ -3,8 +3,8 @@ package io.raftlog.internal.cluster;
 import io.raftlog.NodeId;
 import io.raftlog.internal.cluster.catalog.CatalogState;
 import io.raftlog.internal.cluster.catalog.Roster;
-import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.format.entry.Member;
+import io.raftlog.internal.raft.state.MemberPlan;
 import java.util.List;
 
 /**

@@ -3,7 +3,7 @@ package io.raftlog.internal.cluster;
 import io.raftlog.NodeClosedException;
 import io.raftlog.Retention;
 import io.raftlog.internal.cluster.catalog.LogTemplate;
-import io.raftlog.internal.core.state.MemberPlan;
+import io.raftlog.internal.raft.state.MemberPlan;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.shared.ReplicaNotice;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.raftlog.internal.handles;
 import io.raftlog.LogRecord;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
-import io.raftlog.internal.handles.port.LogPort;
+import io.raftlog.internal.port.LogPort;
 import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.replica.read.LogReader;
 import io.raftlog.internal.support.Futures;

@@ -2,7 +2,7 @@ package io.raftlog.internal.handles;
 
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
-import io.raftlog.internal.handles.port.LogPort;
+import io.raftlog.internal.port.LogPort;
 import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.replica.port.Probe;
 import io.raftlog.internal.support.SliceFilter;

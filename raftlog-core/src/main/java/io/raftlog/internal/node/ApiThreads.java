@@ -2,10 +2,10 @@ package io.raftlog.internal.node;
 
 import io.raftlog.NodeClosedException;
 import io.raftlog.NodeId;
-import io.raftlog.internal.handles.consume.Consumers;
-import io.raftlog.internal.handles.consume.call.Timings;
-import io.raftlog.internal.handles.subscription.Subscriptions;
+import io.raftlog.internal.consumer.Consumers;
+import io.raftlog.internal.consumer.call.Timings;
 import io.raftlog.internal.shared.NonBlockingThread;
+import io.raftlog.internal.subscription.Subscriptions;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.TaskTimer;
 import java.util.concurrent.CompletableFuture;

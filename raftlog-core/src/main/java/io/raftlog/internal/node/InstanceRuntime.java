@@ -2,9 +2,9 @@ package io.raftlog.internal.node;
 
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
-import io.raftlog.internal.handles.port.LogPort;
-import io.raftlog.internal.handles.subscription.DeliveryThreads;
+import io.raftlog.internal.port.LogPort;
 import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.subscription.DeliveryThreads;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.SliceFilter;
 import io.raftlog.internal.support.TaskTimer;

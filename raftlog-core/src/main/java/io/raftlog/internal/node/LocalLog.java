@@ -7,6 +7,7 @@ import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateOptions;
 import io.raftlog.TypedStateMachine;
+import io.raftlog.internal.deadletters.BacklogScanner;
 import io.raftlog.internal.events.MemberEvents;
 import io.raftlog.internal.handles.NodeLog;
 import io.raftlog.internal.handles.ReplicaBackend;

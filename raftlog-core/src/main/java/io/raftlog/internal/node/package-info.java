@@ -4,8 +4,7 @@
  * frames to the replicas. {@code Client} starts and closes a client. These classes get their clocks
  * and threads from {@code InstanceRuntime} and {@code NodeRuntime}.
  *
- * <p>{@code NodeHealth} decides whether the node is alive and ready, and {@code PendingDeadLetters}
- * protects dead letters from retention.
+ * <p>{@code NodeHealth} decides whether the node is alive and ready.
  *
  * <p>Three interfaces let the simulator run this package unchanged. {@code ArchitectureTest}
  * forbids system clocks, threads and unseeded random numbers in all classes but their

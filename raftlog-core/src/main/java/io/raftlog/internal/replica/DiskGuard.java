@@ -2,12 +2,12 @@ package io.raftlog.internal.replica;
 
 import io.raftlog.DiskSpace;
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.RaftCore;
-import io.raftlog.internal.core.Role;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.format.message.AppendRequest;
 import io.raftlog.internal.format.message.DiskReport;
 import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.raft.RaftCore;
+import io.raftlog.internal.raft.Role;
 import io.raftlog.internal.replica.append.Admission;
 import io.raftlog.internal.replica.append.AppendAccumulator;
 import io.raftlog.internal.replica.log.EntryTail;

@@ -1,6 +1,6 @@
 package io.raftlog.internal.replica;
 
-import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.raft.RaftCore;
 import io.raftlog.internal.replica.append.AppendFailures;
 import io.raftlog.internal.replica.log.BackgroundRead;
 import io.raftlog.internal.replica.log.LogEntry;

@@ -1,7 +1,7 @@
 package io.raftlog.internal.replica;
 
-import io.raftlog.internal.core.RaftCore;
-import io.raftlog.internal.core.Role;
+import io.raftlog.internal.raft.RaftCore;
+import io.raftlog.internal.raft.Role;
 import io.raftlog.internal.replica.append.AppendAccumulator;
 import io.raftlog.internal.replica.append.PendingAppends;
 

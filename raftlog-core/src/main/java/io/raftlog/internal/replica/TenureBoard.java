@@ -1,7 +1,7 @@
 package io.raftlog.internal.replica;
 
-import io.raftlog.internal.core.RaftCore;
-import io.raftlog.internal.core.Tenure;
+import io.raftlog.internal.raft.RaftCore;
+import io.raftlog.internal.raft.Tenure;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 

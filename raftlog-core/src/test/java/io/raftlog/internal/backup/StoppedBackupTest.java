@@ -10,7 +10,7 @@ import io.raftlog.LogOptions;
 import io.raftlog.internal.cluster.catalog.CatalogState;
 import io.raftlog.internal.cluster.catalog.LogTemplate;
 import io.raftlog.internal.cluster.catalog.StoredCatalog;
-import io.raftlog.internal.core.state.HardState;
+import io.raftlog.internal.raft.state.HardState;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.StorageWrite;
 import java.io.IOException;

@@ -3,7 +3,6 @@ package io.raftlog.internal.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.EntryDraft;
 import io.raftlog.internal.format.entry.EntryHeader;
@@ -11,6 +10,7 @@ import io.raftlog.internal.format.entry.EntryKind;
 import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.raft.state.HardState;
 import io.raftlog.internal.replica.log.Checkpoint;
 import io.raftlog.internal.replica.log.HardStates;
 import io.raftlog.internal.replica.log.LogEntry;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.state.CoreConfig;
 import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.internal.format.wire.WireCodec;
+import io.raftlog.internal.raft.state.CoreConfig;
 import io.raftlog.internal.replica.log.Journal;
 import io.raftlog.internal.replica.memory.MemoryBudget;
 import io.raftlog.internal.replica.port.ReadPauses;

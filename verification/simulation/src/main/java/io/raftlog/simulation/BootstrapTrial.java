@@ -6,9 +6,9 @@ import static io.raftlog.simulation.DiskScenario.LOG;
 import static io.raftlog.simulation.DiskScenario.core;
 import static io.raftlog.simulation.DiskScenario.durable;
 
-import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.internal.format.message.RaftMessage.Kind;
+import io.raftlog.internal.raft.state.HardState;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.SimulatedDisk;

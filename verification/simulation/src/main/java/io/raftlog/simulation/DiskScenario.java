@@ -1,9 +1,9 @@
 package io.raftlog.simulation;
 
 import io.raftlog.LogStatus;
-import io.raftlog.internal.core.RaftCore;
-import io.raftlog.internal.core.Role;
 import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.raft.RaftCore;
+import io.raftlog.internal.raft.Role;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.clients.LogClients;
 import io.raftlog.simulation.cluster.Cluster;

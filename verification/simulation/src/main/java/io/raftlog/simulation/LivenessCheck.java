@@ -2,7 +2,7 @@ package io.raftlog.simulation;
 
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.raft.RaftCore;
 import io.raftlog.simulation.checkers.RecordKey;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.clients.LogClients;

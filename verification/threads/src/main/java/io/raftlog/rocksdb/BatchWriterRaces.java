@@ -3,7 +3,7 @@ package io.raftlog.rocksdb;
 import static io.raftlog.threads.Race.check;
 import static io.raftlog.threads.Race.resultOf;
 
-import io.raftlog.rocksdb.index.Batch;
+import io.raftlog.rocksdb.internal.index.Batch;
 import io.raftlog.threads.Race;
 import io.raftlog.threads.Schedules;
 import java.nio.file.Path;

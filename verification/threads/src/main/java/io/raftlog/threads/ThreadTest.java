@@ -1,8 +1,8 @@
 package io.raftlog.threads;
 
+import io.raftlog.internal.consumer.delivery.DeliveryRaces;
 import io.raftlog.internal.events.KeyLocksRaces;
 import io.raftlog.internal.handles.CapacityWaitersRaces;
-import io.raftlog.internal.handles.consume.delivery.DeliveryRaces;
 import io.raftlog.internal.node.schedule.NodeLoopRaces;
 import io.raftlog.internal.replica.log.TailCacheRaces;
 import io.raftlog.rocksdb.BatchWriterRaces;

@@ -1,8 +1,8 @@
 package io.raftlog.internal.cluster.catalog;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.format.entry.Fields;
+import io.raftlog.internal.raft.state.MemberPlan;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.raftlog.internal.node.schedule;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.RaftCore;
-import io.raftlog.internal.core.Role;
-import io.raftlog.internal.core.Tenure;
 import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.raft.RaftCore;
+import io.raftlog.internal.raft.Role;
+import io.raftlog.internal.raft.Tenure;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.SleepPolicy;
 import io.raftlog.internal.shared.RateLimit;

@@ -1,6 +1,6 @@
 package io.raftlog.internal.replica.append;
 
-import io.raftlog.internal.core.state.CoreConfig;
+import io.raftlog.internal.raft.state.CoreConfig;
 
 /**
  * Limits the bytes that one node has in flight to what the cluster has recently completed for it.

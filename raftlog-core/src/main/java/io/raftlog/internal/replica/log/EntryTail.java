@@ -1,8 +1,6 @@
 package io.raftlog.internal.replica.log;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.TwoHistoriesException;
-import io.raftlog.internal.core.state.WantedControl;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.EntryDraft;
 import io.raftlog.internal.format.entry.EntryHeader;
@@ -10,6 +8,8 @@ import io.raftlog.internal.format.entry.EntryKind;
 import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.format.entry.TrimState;
+import io.raftlog.internal.raft.TwoHistoriesException;
+import io.raftlog.internal.raft.state.WantedControl;
 import io.raftlog.internal.replica.port.ReplicaConfig;
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;

@@ -1,8 +1,8 @@
 package io.raftlog.internal.replica.log;
 
-import io.raftlog.internal.core.TwoHistoriesException;
 import io.raftlog.internal.format.entry.EntryHeader;
 import io.raftlog.internal.format.message.Lineage;
+import io.raftlog.internal.raft.TwoHistoriesException;
 
 /**
  * Keeps this replica's {@link Lineage}, and compares it with the leader's. Raft takes entries with

@@ -2,10 +2,10 @@ package io.raftlog.internal.replica.trim;
 
 import io.raftlog.NodeId;
 import io.raftlog.Retention;
-import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.format.entry.Member;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.raft.RaftCore;
 import io.raftlog.internal.replica.log.Mark;
 import io.raftlog.internal.replica.log.ReplicaParts;
 import io.raftlog.internal.replica.log.ReplicatedTables;

@@ -1,6 +1,6 @@
 package io.raftlog.internal.replica.log;
 
-import io.raftlog.internal.core.state.HardState;
+import io.raftlog.internal.raft.state.HardState;
 import java.nio.ByteBuffer;
 
 /** Encodes and decodes hard states for tests in other packages. */

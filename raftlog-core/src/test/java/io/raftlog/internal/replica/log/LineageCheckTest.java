@@ -3,13 +3,13 @@ package io.raftlog.internal.replica.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlog.internal.core.TwoHistoriesException;
-import io.raftlog.internal.core.state.HardState;
 import io.raftlog.internal.format.entry.EntryHeader;
 import io.raftlog.internal.format.entry.EntryKind;
 import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.format.entry.GoldenBytes;
 import io.raftlog.internal.format.message.Lineage;
+import io.raftlog.internal.raft.TwoHistoriesException;
+import io.raftlog.internal.raft.state.HardState;
 import io.raftlog.internal.replica.port.FeatureLevels;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;

@@ -2,9 +2,9 @@ package io.raftlog.internal.replica.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.internal.core.Effects.RoleChange;
-import io.raftlog.internal.core.Role;
-import io.raftlog.internal.core.Standing;
+import io.raftlog.internal.raft.Effects.RoleChange;
+import io.raftlog.internal.raft.Role;
+import io.raftlog.internal.raft.Standing;
 import io.raftlog.internal.replica.Configs;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -1,10 +1,10 @@
 package io.raftlog.simulation.cluster;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.RaftCore;
-import io.raftlog.internal.core.Standing;
-import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.raft.RaftCore;
+import io.raftlog.internal.raft.Standing;
+import io.raftlog.internal.raft.state.MemberPlan;
 import io.raftlog.simulation.invariants.CommittedLog;
 import io.raftlog.simulation.invariants.Invariants;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.raftlog.simulation.cluster;
 
 import io.raftlog.LogStatus;
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.Role;
-import io.raftlog.internal.core.Standing;
 import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.raft.Role;
+import io.raftlog.internal.raft.Standing;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.simulation.cluster.SimulatedDisk.OpenLog;
 import java.util.UUID;

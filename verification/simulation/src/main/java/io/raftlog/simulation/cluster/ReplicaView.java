@@ -1,7 +1,7 @@
 package io.raftlog.simulation.cluster;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.RaftCore;
+import io.raftlog.internal.raft.RaftCore;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.log.Journal;
 import io.raftlog.internal.replica.log.LogApplier;

@@ -1,6 +1,6 @@
 package io.raftlog.simulation.cluster;
 
-import io.raftlog.internal.handles.subscription.DeliveryThreads;
+import io.raftlog.internal.subscription.DeliveryThreads;
 import io.raftlog.internal.support.TaskTimer;
 import java.util.ArrayList;
 import java.util.List;

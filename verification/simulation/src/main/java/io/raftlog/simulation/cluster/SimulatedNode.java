@@ -2,8 +2,8 @@ package io.raftlog.simulation.cluster;
 
 import io.raftlog.NodeId;
 import io.raftlog.NodeStartException;
-import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.format.entry.Member;
+import io.raftlog.internal.raft.state.MemberPlan;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.invariants.Invariants;
 import java.util.ArrayList;

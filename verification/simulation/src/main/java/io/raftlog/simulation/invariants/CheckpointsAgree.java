@@ -1,9 +1,9 @@
 package io.raftlog.simulation.invariants;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.state.EntryLog;
 import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.raft.state.EntryLog;
 import io.raftlog.internal.replica.log.Checkpoint;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.ReplicatedTables;

@@ -1,6 +1,6 @@
 package io.raftlog.simulation.invariants;
 
-import io.raftlog.internal.core.state.InvariantViolation;
+import io.raftlog.internal.raft.state.InvariantViolation;
 import io.raftlog.simulation.checkers.Violation;
 
 /** Runs the core's assertions about what a leader knows of each follower. */

@@ -1,8 +1,8 @@
 package io.raftlog.simulation.invariants;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.RaftCore;
-import io.raftlog.internal.core.Role;
+import io.raftlog.internal.raft.RaftCore;
+import io.raftlog.internal.raft.Role;
 import io.raftlog.internal.replica.log.LogApplier;
 import io.raftlog.spi.StoredEntry;
 import java.util.UUID;

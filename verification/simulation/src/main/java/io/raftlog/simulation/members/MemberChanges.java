@@ -1,9 +1,9 @@
 package io.raftlog.simulation.members;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.format.entry.Member;
 import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.raft.state.MemberPlan;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Cluster;
 import io.raftlog.simulation.cluster.Faults;

@@ -1,8 +1,8 @@
 package io.raftlog.simulation.members;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.state.MemberPlan;
 import io.raftlog.internal.format.entry.Membership;
+import io.raftlog.internal.raft.state.MemberPlan;
 import io.raftlog.simulation.cluster.Cluster;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.SimulatedNode;

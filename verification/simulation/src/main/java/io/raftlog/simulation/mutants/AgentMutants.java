@@ -50,7 +50,7 @@ public final class AgentMutants {
               Mutant.of(
                   "a node that has won the pre-vote leads without votes",
                   "two candidates led in the same term",
-                  "core/Elections.java",
+                  "raft/Elections.java",
                   "&& isWon(candidate.tally)",
                   "&& (state.log.membership() != null || isWon(candidate.tally))"),
               Mutant.of(
@@ -58,11 +58,11 @@ public final class AgentMutants {
                   "replicas had different entries with the same index and term",
                   "replica/ReplicaMembers.java",
                   "EntryTail.founding(founders)",
-                  "tail.control(new io.raftlog.internal.core.state.WantedControl(founders), 1, 1)"),
+                  "tail.control(new io.raftlog.internal.raft.state.WantedControl(founders), 1, 1)"),
               Mutant.of(
                   "a node commits the entries of a deposed leader",
                   "a follower applied entries that its leader had replaced",
-                  "core/FollowerLogic.java",
+                  "raft/FollowerLogic.java",
                   "Math.min(request.commitIndex(), verified)",
                   "Math.min(request.commitIndex(), log.lastIndex())"))
           .map(Mutant::andRunsAgents)

@@ -6,9 +6,9 @@ import java.util.stream.Stream;
 /** Typical bugs of consumers and seeks. The simulator must find every one of them. */
 public final class ConsumerMutants {
   private static final String TABLE = "replica/tables/PositionTable.java";
-  private static final String DELIVERY = "handles/consume/delivery/Delivery.java";
-  private static final String READS = "handles/consume/delivery/SliceReads.java";
-  private static final String WORK = "handles/consume/delivery/SliceWork.java";
+  private static final String DELIVERY = "consumer/delivery/Delivery.java";
+  private static final String READS = "consumer/delivery/SliceReads.java";
+  private static final String WORK = "consumer/delivery/SliceWork.java";
 
   public static final List<Mutant> ALL =
       Stream.of(
@@ -21,19 +21,19 @@ public final class ConsumerMutants {
               Mutant.of(
                   "a consumer commits what it has only read",
                   "records that wait for a thread are lost",
-                  "handles/consume/delivery/Slice.java",
+                  "consumer/delivery/Slice.java",
                   "next == null ? cursor : next.records().get(0).offset();",
                   "cursor;"),
               Mutant.of(
                   "a consumer continues after a failed batch",
                   "the records of the batch are lost",
-                  "handles/consume/delivery/Retries.java",
+                  "consumer/delivery/Retries.java",
                   "slice.batchLimit.batchFailed(failed.batch().size(), failed.nanos());",
                   "slice.restartAt(failed.batch().lastOffset());"),
               Mutant.of(
                   "a batch that spans reads commits all of its last read",
                   "the rest of that read is lost",
-                  "handles/consume/delivery/Slice.java",
+                  "consumer/delivery/Slice.java",
                   "return rest < chunk.records.size()",
                   "return rest == count && rest < chunk.records.size()"),
               Mutant.of(
@@ -64,13 +64,13 @@ public final class ConsumerMutants {
               Mutant.of(
                   "a commit confirms its whole offset",
                   "an idle slice reports that its database has lost commits",
-                  "handles/consume/delivery/SliceClaim.java",
+                  "consumer/delivery/SliceClaim.java",
                   "Math.min(confirmedOffset, offset)",
                   "confirmedOffset < 0 ? confirmedOffset : offset"),
               Mutant.of(
                   "a commit leaves out the confirmed offset",
                   "a database loses commits unnoticed",
-                  "handles/consume/delivery/SliceClaim.java",
+                  "consumer/delivery/SliceClaim.java",
                   "reached > storedConfirmedOffset() ? commit.confirming(reached) : commit",
                   "commit"),
               Mutant.of(
@@ -106,7 +106,7 @@ public final class ConsumerMutants {
               Mutant.of(
                   "a seek that another has overtaken counts as done",
                   "the operator's call has no effect",
-                  "handles/consume/Seeks.java",
+                  "consumer/Seeks.java",
                   "isDone ? done() : seek(group, mode, slices, position)",
                   "done()"),
               Mutant.of(
@@ -115,7 +115,7 @@ public final class ConsumerMutants {
                       TABLE,
                       "mapToLong(this::positionOf).min()",
                       "mapToLong(this::positionOf).max()")
-                  .and("handles/consume/Seeks.java", "positions.size() > 1", "positions.size() < 0")
+                  .and("consumer/Seeks.java", "positions.size() > 1", "positions.size() < 0")
                   .andIsSlow(),
               Mutant.of(
                       "a skip moves all slices",
@@ -136,31 +136,31 @@ public final class ConsumerMutants {
               Mutant.of(
                   "a waiting key does not note its later records",
                   "those records are lost",
-                  "handles/consume/delivery/WaitingKeys.java",
+                  "consumer/delivery/WaitingKeys.java",
                   "if (key != null) {",
                   "if (key != null && key.isInPass) {"),
               Mutant.of(
                   "a position that has passed only other slices' records is not committed",
                   "a slice without records holds back trimming",
-                  "handles/consume/GroupConsumer.java",
+                  "consumer/GroupConsumer.java",
                   "Slice::requestCommit",
                   "slice -> {}"),
               Mutant.of(
                   "the lease of a dead consumer never ends",
                   "its slices get no other owner",
-                  "handles/consume/assignment/Peers.java",
+                  "consumer/assignment/Peers.java",
                   "nowNanos - nanos < entry.member().leaseNanos()",
                   "true"),
               Mutant.of(
                   "no consumer gives a slice up",
                   "new instances get no work",
-                  "handles/consume/assignment/SliceAssignor.java",
+                  "consumer/assignment/SliceAssignor.java",
                   "balance(takers, receivers, byShare, shares);",
                   ""),
               Mutant.of(
                   "a renewal does not extend the owner's lease",
                   "idle consumers claim their slices again and again",
-                  "handles/consume/assignment/Assignment.java",
+                  "consumer/assignment/Assignment.java",
                   "leaseEndNanos = sinceNanos +",
                   "leaseEndNanos = hasLease(call.nowNanos()) && !assignment.slices().isEmpty() ? leaseEndNanos : sinceNanos +"))
           .map(Mutant::andRunsAgents)

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 
 /** Bugs in the leader's protection of pending dead letters. */
 public final class DeadLetterMutants {
-  private static final String BOOKMARKS = "node/PendingDeadLetters.java";
+  private static final String BOOKMARKS = "deadletters/PendingDeadLetters.java";
   private static final String PROPOSER = "replica/trim/TrimProposer.java";
 
   public static final List<Mutant> ALL =
@@ -31,7 +31,7 @@ public final class DeadLetterMutants {
               Mutant.of(
                   "a bookmark moves past records that are not indexed",
                   "a new dead letter counts as replayed",
-                  "node/BacklogScanner.java",
+                  "deadletters/BacklogScanner.java",
                   "isOrdinary || indexedOffset >= end",
                   "isOrdinary || indexedOffset > 0"),
               Mutant.of(

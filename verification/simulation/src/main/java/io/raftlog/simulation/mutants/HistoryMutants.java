@@ -8,9 +8,9 @@ import java.util.stream.Stream;
  * from volume snapshots. The simulator must find every one of them.
  */
 public final class HistoryMutants {
-  private static final String ELECTIONS = "core/Elections.java";
-  private static final String FOLLOWER = "core/FollowerLogic.java";
-  private static final String COPY_CHECK = "core/OlderCopyCheck.java";
+  private static final String ELECTIONS = "raft/Elections.java";
+  private static final String FOLLOWER = "raft/FollowerLogic.java";
+  private static final String COPY_CHECK = "raft/OlderCopyCheck.java";
   private static final String APPLIER = "replica/log/LogApplier.java";
   private static final String LINEAGE_CHECK = "replica/log/LineageCheck.java";
 
@@ -37,7 +37,7 @@ public final class HistoryMutants {
           Mutant.of(
               "a wiped member does not count towards a unanimous election",
               "one wiped disk blocked the bootstrap forever",
-              "core/VoteTally.java",
+              "raft/VoteTally.java",
               "void abstain(NodeId from) {",
               "void abstain(NodeId from) { if (from != null) { return; }"));
 
@@ -58,7 +58,7 @@ public final class HistoryMutants {
           Mutant.of(
               "a unanimous election does not count weak votes",
               "a cluster did not start from snapshots of all members",
-              "core/VoteTally.java",
+              "raft/VoteTally.java",
               "consenting.containsAll(membership.voterIds())",
               "false"),
           Mutant.of(
@@ -92,7 +92,7 @@ public final class HistoryMutants {
           Mutant.of(
               "a leader does not resend the last matching entry",
               "a follower stored the rest of a term that was used twice",
-              "core/LeaderLogic.java",
+              "raft/LeaderLogic.java",
               "p.resendPreviousEntry(state.log.baseIndex());",
               ""),
           Mutant.of(

@@ -13,7 +13,7 @@ public final class MemberMutants {
               Mutant.of(
                   "voters change without a joint membership",
                   "two majorities did not overlap",
-                  "core/MembershipChanges.java",
+                  "raft/MembershipChanges.java",
                   "membership.changingTo(next)",
                   "membership.changingTo(next).settled()"),
               Mutant.of(
@@ -25,25 +25,25 @@ public final class MemberMutants {
               Mutant.of(
                   "a plan is carried out before an entry of the term is committed",
                   "single-server changes of two terms competed",
-                  "core/MembershipChanges.java",
+                  "raft/MembershipChanges.java",
                   "Math.max(leader.firstIndex, state.log.membershipIndex())",
                   "state.log.membershipIndex()"),
               Mutant.of(
                   "a learner counts towards a commit",
                   "a node without a vote was part of the quorum",
-                  "core/ReplicationTracker.java",
+                  "raft/ReplicationTracker.java",
                   "FollowerProgress::matchIndex);",
                   "voter -> followers().stream().filter(p -> p == voter || state.log.membership().incarnationOf(p.node()).isEmpty()).mapToLong(FollowerProgress::matchIndex).max().orElse(0));"),
               Mutant.of(
                   "a removed node deposes the leader",
                   "a removed server disrupted the cluster with its terms",
-                  "core/RaftCore.java",
+                  "raft/RaftCore.java",
                   "if (!state.cluster.admits(envelope)) {",
                   "if (!state.cluster.admits(envelope)) { if (envelope.message().term() > term()) { state.becomeFollower(envelope.message().term(), null, nowNanos); }"),
               Mutant.of(
                   "a leader with an older plan undoes a change",
                   "a stale configuration was applied again",
-                  "core/MembershipChanges.java",
+                  "raft/MembershipChanges.java",
                   "planVersion > membership.planVersion()",
                   "planVersion != membership.planVersion()"))
           .map(Mutant::andChangesMembers)

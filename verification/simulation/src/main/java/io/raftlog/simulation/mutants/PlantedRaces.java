@@ -35,7 +35,7 @@ public final class PlantedRaces {
               "callsDuringNodeClose",
               "a new consumer checks for a close before it registers",
               "the close misses the consumer, which never ends",
-              "handles/consume/Consumers.java",
+              "consumer/Consumers.java",
               "localConsumers.put(consumer.id(), consumer);\n    RaftLogException cause = closing;",
               "RaftLogException cause = closing; localConsumers.put(consumer.id(), consumer);"),
           race(
@@ -74,7 +74,7 @@ public final class PlantedRaces {
               "consumerHandsOverOnClose",
               "a closing consumer does not wait for a running delivery",
               "the slice is released during a handler call, and its record is redelivered",
-              "handles/consume/delivery/SliceWork.java",
+              "consumer/delivery/SliceWork.java",
               "(slice.isRetired() && !delivery.hasThread())",
               "slice.isRetired()"),
           race(
@@ -88,7 +88,7 @@ public final class PlantedRaces {
               "readersReceiveEveryRecord",
               "a subscription discards the wake-ups that arrive during a delivery",
               "the subscriber receives no further record",
-              "handles/subscription/LogSubscription.java",
+              "subscription/LogSubscription.java",
               "seen = pendingWakeUps.addAndGet(-seen);",
               "seen = 0; pendingWakeUps.set(0);"),
           race(
@@ -158,7 +158,7 @@ public final class PlantedRaces {
               "abandonedCallChangesNothing",
               "a handler call is abandoned without the lock",
               "the interrupt reaches the thread after the call has returned",
-              "handles/consume/delivery/Delivery.java",
+              "consumer/delivery/Delivery.java",
               "boolean tryAbandon(Running slow, boolean interrupts) {",
               "boolean tryAbandon(Running slow, boolean interrupts) { ReentrantLock lock = new ReentrantLock();"),
           race(

@@ -10,13 +10,13 @@ public final class QueueMutants {
               Mutant.of(
                   "appends do not wait for a new subscription",
                   "records that follow consume are trimmed or missed",
-                  "handles/consume/GroupClaims.java",
+                  "consumer/GroupClaims.java",
                   "gate.holdUntil(subscribed);",
                   ""),
               Mutant.of(
                       "a new owner ignores an unsettled dead letter",
                       "the record is in the dead-letter log twice",
-                      "handles/consume/deadletters/DeadLetters.java",
+                      "consumer/deadletters/DeadLetters.java",
                       "position == unfinishedMoveOffset ? position + 1 : position",
                       "position")
                   .andIsSlow())

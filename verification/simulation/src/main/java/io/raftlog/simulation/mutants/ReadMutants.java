@@ -8,8 +8,8 @@ import java.util.List;
  * MembershipChangeTest} and {@code FollowerReadTest}.
  */
 public final class ReadMutants {
-  private static final String LOGIC = "core/LeaderLogic.java";
-  private static final String TRACKER = "core/ReplicationTracker.java";
+  private static final String LOGIC = "raft/LeaderLogic.java";
+  private static final String TRACKER = "raft/ReplicationTracker.java";
   private static final String QUORUM = "quorum(1, other -> other == follower ? 1 : 0) == 1";
 
   public static final List<Mutant> ALL =

@@ -1,6 +1,6 @@
 package io.raftlog.simulation.operations;
 
-import io.raftlog.internal.handles.subscription.DeliveryThreads;
+import io.raftlog.internal.subscription.DeliveryThreads;
 import io.raftlog.internal.support.TaskTimer;
 import io.raftlog.simulation.cluster.Coroutine;
 import io.raftlog.simulation.cluster.SeededRandom;

@@ -2,8 +2,8 @@ package io.raftlog.simulation.operations;
 
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
-import io.raftlog.internal.handles.port.LogPort;
 import io.raftlog.internal.node.InstanceRuntime;
+import io.raftlog.internal.port.LogPort;
 import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.SliceFilter;

@@ -1,6 +1,6 @@
 package io.raftlog.simulation.operations;
 
-import io.raftlog.internal.core.state.HardState;
+import io.raftlog.internal.raft.state.HardState;
 import io.raftlog.internal.replica.log.ImportState;
 import io.raftlog.internal.replica.log.ShiftedStorage;
 import io.raftlog.simulation.checkers.Violation;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.NodeId;
-import io.raftlog.internal.core.RaftCore;
 import io.raftlog.internal.format.message.AppendResponse;
 import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.raft.RaftCore;
 import io.raftlog.internal.replica.log.LogApplier;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.spi.StorageWrite;

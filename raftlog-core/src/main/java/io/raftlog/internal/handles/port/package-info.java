@@ -1,8 +1,0 @@
-/**
- * What handles and consumers need from a log. Start with {@code LogPort}. A member implements it
- * with its replica, and a client with its connection.
- */
-@NullMarked
-package io.raftlog.internal.handles.port;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Parses addresses, resolves host names, and decides where to listen. Not exported. */
-@NullMarked
-package io.raftlog.netty.address;
-
-import org.jspecify.annotations.NullMarked;

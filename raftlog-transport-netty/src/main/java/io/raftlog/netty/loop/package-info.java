@@ -1,5 +1,0 @@
-/** The threads of the event loops. Not exported; only the Netty transport may depend on it. */
-@NullMarked
-package io.raftlog.netty.loop;
-
-import org.jspecify.annotations.NullMarked;
