@@ -556,6 +556,27 @@ class ConsumeContractTest {
   }
 
   @Test
+  void shouldRejectAGroupNamedLikeABookmarkOrARetentionHold() {
+    cluster.bootstrap("a");
+    RaftLog log = cluster.log("a");
+
+    for (String name :
+        List.of(
+            "replay/tenant-7/january",
+            "replay/@7/orders/mails",
+            "replay-end/orders/mails",
+            "dead-letters/orders/mails",
+            "dead-letters-3/orders/mails")) {
+      assertThatThrownBy(() -> log.consume(name, QUICK, record -> {}))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContainingAll(name, "reserved");
+    }
+    for (String name : List.of("replay", "replay/orders", "dead-letters", "dead-letters-retry")) {
+      get(log.consume(name, QUICK, record -> {}).subscribed());
+    }
+  }
+
+  @Test
   void shouldRejectCallsBeyondItsLimits() {
     cluster.bootstrap("a");
     RaftLog log = cluster.log("a");

@@ -191,6 +191,17 @@ class ListenerFeaturesTest {
   }
 
   @Test
+  void shouldRejectAReservedSubscription(TestCluster cluster) {
+    assertRejected(
+        cluster,
+        "is reserved",
+        new Object() {
+          @RaftLogListener(log = "test", subscription = "replay/tenant-7/january")
+          void take(String text) {}
+        });
+  }
+
+  @Test
   void shouldRejectAnInvalidConcurrency(TestCluster cluster) {
     assertRejected(
         cluster,

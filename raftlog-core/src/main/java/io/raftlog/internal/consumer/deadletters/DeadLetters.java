@@ -83,8 +83,11 @@ public final class DeadLetters {
     return new DeadLetterSource(logId, group.toString()).writer(slice, slices);
   }
 
-  /** Rejects a call of {@code consume} whose dead-letter log cannot be used. */
+  /**
+   * Rejects a call of {@code consume} with a reserved group name or an unusable dead-letter log.
+   */
   public static void check(ConsumeCall call) {
+    DeadLetterSource.checkGroupName(call.group().toString());
     call.options()
         .deadLetters()
         .ifPresent(target -> check(call.logId(), call.group(), call.options().slices(), target));

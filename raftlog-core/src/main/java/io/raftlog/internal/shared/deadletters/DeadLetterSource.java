@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftlog.DeadLetter;
 import io.raftlog.Header;
 import io.raftlog.LogRecord;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -91,6 +92,21 @@ public record DeadLetterSource(String log, String group) {
      */
     public long offsetIn(String name) {
       return Long.parseLong(name, prefix.length(), name.indexOf('/', prefix.length()), 10);
+    }
+  }
+
+  /**
+   * Rejects a consumer group that has a reserved name. The status and the metrics would omit such a
+   * group, and raftlog could move or remove its offset, as it does with bookmarks and holds.
+   *
+   * @param group the name of a consumer group
+   * @throws IllegalArgumentException if the name is reserved
+   */
+  public static void checkGroupName(String group) {
+    if (Arrays.stream(Name.values()).anyMatch(kind -> kind.matches(group))) {
+      throw new IllegalArgumentException(
+          "the group name \"%s\" is reserved for raftlog's dead letters and replays; choose a name with another prefix"
+              .formatted(group));
     }
   }
 

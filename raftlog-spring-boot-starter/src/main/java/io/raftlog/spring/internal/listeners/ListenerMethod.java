@@ -8,6 +8,7 @@ import io.raftlog.StartAt;
 import io.raftlog.internal.shared.Causes;
 import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.RedactedException;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import io.raftlog.spring.PayloadConverter;
 import io.raftlog.spring.RaftLogHandler;
 import io.raftlog.spring.RaftLogListener;
@@ -157,6 +158,7 @@ public record ListenerMethod(
     Names.checkLog("log", log);
     if (!annotation.subscription().isEmpty()) {
       Names.check("subscription", subscription);
+      DeadLetterSource.checkGroupName(subscription);
     }
     if (subscription.isEmpty()) {
       Assert.isTrue(timing.delay().isZero(), "delay needs a subscription");
