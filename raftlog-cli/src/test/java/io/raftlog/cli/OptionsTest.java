@@ -38,6 +38,8 @@ class OptionsTest extends OrdersNodeTest {
 
     assertThat(shell.ok("append orders --producer p --sequence 1 b c"))
         .contains("Appended 1 record", "already had 1");
+    assertThat(shell.fails(Exit.FAILED, "append orders --producer p x y z w"))
+        .contains("Nothing was appended");
 
     assertThat(shell.fails(Exit.USAGE, "append orders --sequence 3 d"))
         .contains("needs --producer");

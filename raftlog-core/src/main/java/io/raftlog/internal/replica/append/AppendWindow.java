@@ -9,6 +9,8 @@ import io.raftlog.internal.raft.state.CoreConfig;
  * <p>On slow members, a burst thus waits on its own node instead of ahead of the other nodes'
  * appends, and little is resent after an election. On fast members, the window doubles with each
  * round trip, until a fixed limit applies.
+ *
+ * <p>After a rest, a large burst therefore needs a few more round trips.
  */
 final class AppendWindow {
   /** The bytes that may always be in flight: two full append requests, so that they overlap. */

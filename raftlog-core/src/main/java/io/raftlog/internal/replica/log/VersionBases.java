@@ -22,6 +22,8 @@ import java.util.List;
  * <p>Earlier bases are kept, because replayed commands must get their original versions. The
  * format, big-endian: u32 count, and for each restore its u64 end offset and its i64 base, which is
  * -1 while it is pending.
+ *
+ * <p>Giving every table a base at the upgrade would have prevented a downgrade.
  */
 public final class VersionBases {
   public static final VersionBases NONE = new VersionBases(List.of());
