@@ -24,17 +24,22 @@ import org.jspecify.annotations.Nullable;
  * @param contenders {@code --contenders}: the contenders, in the order in which they run; default:
  *     all, but {@code comparison} then runs only the contenders that are published
  * @param payloadBytes {@code --payload}: the size of the random records in the append rows of
- *     {@code comparison}, in bytes; default: 1024
- * @param rounds {@code --rounds}: how many times everything is run; default: 3
- * @param warmUp {@code --warmup}: seconds of load before each measurement; default: 40, which two
- *     slow cores need to compile the hot code, or at most 600 for {@code comparison}
+ *     {@code comparison}, in bytes; default: 1024, the only size that the published method
+ *     describes
+ * @param rounds {@code --rounds}: how many times each workload except {@code comparison} is run;
+ *     default: 3
+ * @param warmUp {@code --warmup}: seconds of load before the first measurement in a JVM; default:
+ *     40, which two slow cores need to compile the hot code. For {@code comparison}, the longest
+ *     warm-up of a row; default: 600
  * @param duration {@code --seconds}: seconds of each measurement; default: 10
- * @param kills {@code --kills}: how many times a leader is killed; default: 20
+ * @param kills {@code --kills}: how many times a leader is killed in each round; default: 20
  * @param records {@code --records}: numbers of records in the log of {@code recovery}; the first is
  *     also the number of events that the event store rows begin with; default: 1000000, 10000000
  * @param rows {@code --rows}: the rows of {@code comparison}; default: all
- * @param budget {@code --budget}: the minutes that {@code comparison} may take; default: 70
- * @param backlog {@code --backlog}: records in the backlog of {@code comparison}; default: 600000
+ * @param budget {@code --budget}: the minutes that {@code comparison} may take; default: 70. A JVM
+ *     that hangs is stopped 150 s after its share of that time has ended
+ * @param backlog {@code --backlog}: records in the largest backlog of {@code comparison}; default:
+ *     600000. The other backlogs have their own sizes, which this option can only reduce
  * @param text {@code --text}: a file whose lines supply the text records; default: generated lines
  * @param data {@code --data}: the directory for the replicas' data, which must be on a real disk;
  *     default: {@code target/benchmarks/data}
@@ -42,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  *     {@code docs/evidence} if there are no arguments, otherwise {@code target/benchmarks}
  * @param from {@code --from}: the results file of an earlier run, to write only the report; nothing
  *     is measured then
- * @param adds {@code --add}: whether to keep the results of the last run, and add to them
+ * @param adds {@code --add}: whether to keep the results of the last run, and add to them; default:
+ *     {@code no}, which moves them to {@code target/benchmarks/previous.jsonl}
  * @param arguments the command line
  */
 record Options(

@@ -16,7 +16,7 @@ enum Workload {
   COMPARISON,
   /**
    * The failover time after the leader's process is killed, for contenders whose replicas can run
-   * in separate processes.
+   * in separate processes. It runs with default and with tuned timeouts.
    */
   FAILOVER,
 

@@ -39,9 +39,13 @@ public enum Row {
   /** The load of {@link #PACED}, at 15,000 records a second. */
   PACED_15000(Setup.CLIENTS, "to eight consumers at 15,000 records/s", 100, 70),
   /** One consumer reads a backlog repeatedly. */
-  BACKLOG_1(Setup.CLIENTS, "one consumer drains a backlog", 90, 50),
+  BACKLOG_1(Setup.CLIENTS, "one consumer drains a backlog written at full speed", 90, 50),
   /** Eight consumers read a backlog repeatedly. */
-  BACKLOG_8(Setup.CLIENTS, "eight consumers drain a backlog", 100, 40),
+  BACKLOG_8(Setup.CLIENTS, "eight consumers drain a backlog written at full speed", 100, 40),
+  /** The load of {@link #BACKLOG_1}, on small batches from the producer of {@link #PACED_5000}. */
+  ORDINARY_1(Setup.CLIENTS, "one consumer drains a backlog written at 5,000 records/s", 60, 40),
+  /** The load of {@link #BACKLOG_8}, on the backlog of {@link #ORDINARY_1}. */
+  ORDINARY_8(Setup.CLIENTS, "eight consumers drain a backlog written at 5,000 records/s", 60, 40),
   /** A group reads a backlog repeatedly, and its handler waits for each record. */
   WAITING_SINGLE(Setup.CLIENTS, "16 threads wait 10 ms for each record", 60, 60),
   /** A group reads a backlog repeatedly, and its handler waits for each batch. */
@@ -154,6 +158,8 @@ public enum Row {
           LIVE,
           BACKLOG_1,
           BACKLOG_8,
+          ORDINARY_1,
+          ORDINARY_8,
           WAITING_SINGLE,
           WAITING_BATCH,
           EVENTS,

@@ -2,6 +2,7 @@ package io.raftlog.benchmarks.pipeline;
 
 import io.raftlog.harness.Waiting;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -13,7 +14,19 @@ final class Arrivals {
   private final AtomicLongArray handledByKey = new AtomicLongArray(KEYS);
   private final LongAdder passed = new LongAdder();
   private final LongAdder skipped = new LongAdder();
+  private final AtomicLong elapsedNanos = new AtomicLong();
+  private final long backlog;
   private volatile long firstNanos;
+
+  /** Counts a stream of records that has no end. */
+  Arrivals() {
+    this(Long.MAX_VALUE);
+  }
+
+  /** Counts and times a backlog with the given number of records. */
+  Arrivals(long backlog) {
+    this.backlog = backlog;
+  }
 
   static long numberOf(ByteBuffer payload) {
     return payload.getLong(payload.position());
@@ -29,6 +42,9 @@ final class Arrivals {
   /** Counts a record, and returns false if it is a redelivery. */
   boolean add(long number) {
     start();
+    if (number >= backlog - KEYS) { // the last record of its key
+      elapsedNanos.accumulateAndGet(System.nanoTime() - firstNanos, Math::max);
+    }
     long count = number / KEYS + 1;
     long advance = count - handledByKey.getAndAccumulate((int) (number % KEYS), count, Math::max);
     if (advance > 1) {
@@ -56,6 +72,14 @@ final class Arrivals {
   /** The time at which the clock was started. */
   long firstNanos() {
     return firstNanos;
+  }
+
+  /**
+   * The time from the start of the clock to the backlog's last record. The handlers read the clock,
+   * because the polling in {@link #await} would add a few percent to a short drain.
+   */
+  long elapsedNanos() {
+    return elapsedNanos.get();
   }
 
   /**

@@ -52,16 +52,34 @@ final class FixedRate {
   private void sendUntilStopped() {
     try {
       while (!isStopped) {
-        long earlyNanos = dueNanos(source.sent()) - System.nanoTime();
-        if (earlyNanos > 0) {
-          LockSupport.parkNanos(earlyNanos);
-        } else {
+        if (awaitNext()) {
           source.sendWithoutLimit(sender);
         }
       }
     } catch (InterruptedException | RuntimeException e) {
       failure = e;
     }
+  }
+
+  /**
+   * Sends on the caller's thread, within the source's limit on the appends in flight, until the
+   * source has sent the given number of records. This is an alternative to {@link #start}.
+   */
+  void sendUpTo(long records) throws InterruptedException {
+    while (source.sent() < records) {
+      if (awaitNext()) {
+        source.send(sender);
+      }
+    }
+  }
+
+  /** Returns true if the next record is due. Otherwise waits for it, and returns false. */
+  private boolean awaitNext() {
+    long earlyNanos = dueNanos(source.sent()) - System.nanoTime();
+    if (earlyNanos > 0) {
+      LockSupport.parkNanos(earlyNanos);
+    }
+    return earlyNanos <= 0;
   }
 
   private long dueNanos(long number) {

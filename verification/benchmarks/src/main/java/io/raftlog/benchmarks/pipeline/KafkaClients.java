@@ -20,6 +20,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.ByteBufferDeserializer;
 import org.apache.kafka.common.utils.AppInfoParser;
@@ -165,7 +166,7 @@ final class KafkaClients implements Clients {
     return new Group() {
       @Override
       public void rewind() {
-        loops.forEach(loop -> loop.mustRewind = true);
+        loops.forEach(loop -> loop.consumer.wakeup());
       }
 
       @Override
@@ -181,14 +182,16 @@ final class KafkaClients implements Clients {
     return PARTITIONS;
   }
 
-  /** One consumer, on its own thread. */
+  /**
+   * One consumer, on its own thread. A wake-up makes it rewind immediately, so that it does not
+   * spend most of a period in empty polls, which would prolong the warm-up.
+   */
   private static final class PollLoop implements Runnable {
     private final KafkaConsumer<ByteBuffer, ByteBuffer> consumer;
     private final Handler handler;
     private final Phaser rewound;
     private final Map<TopicPartition, Long> resumeAtNanos = new HashMap<>();
     volatile int partitions;
-    volatile boolean mustRewind;
     volatile boolean isClosed;
 
     PollLoop(Map<String, Object> settings, String topic, Handler handler, Phaser rewound) {
@@ -203,20 +206,25 @@ final class KafkaClients implements Clients {
     public void run() {
       try (consumer) {
         while (!isClosed) {
-          resumeDuePartitions();
-          var records = consumer.poll(POLL);
-          if (handler.maxBatch() == 1) {
-            records.partitions().forEach(each -> handle(each, records.records(each)));
-          } else if (!records.isEmpty()) {
-            handler.handleBatch(records, ConsumerRecord::value);
-          }
-          if (mustRewind) {
+          try {
+            poll();
+          } catch (WakeupException e) {
             rewind();
-          } else if (records.isEmpty()) {
-            consumer.assignment().forEach(consumer::position);
-            partitions = consumer.assignment().size();
           }
         }
+      }
+    }
+
+    private void poll() {
+      resumeDuePartitions();
+      var records = consumer.poll(POLL);
+      if (records.isEmpty()) {
+        consumer.assignment().forEach(consumer::position);
+        partitions = consumer.assignment().size();
+      } else if (handler.maxBatch() == 1) {
+        records.partitions().forEach(each -> handle(each, records.records(each)));
+      } else {
+        handler.handleBatch(records, ConsumerRecord::value);
       }
     }
 
@@ -253,7 +261,6 @@ final class KafkaClients implements Clients {
      * fetch counts towards the measured time.
      */
     private void rewind() {
-      mustRewind = false;
       consumer.pause(consumer.assignment());
       consumer.poll(POLL);
       consumer.seekToBeginning(consumer.assignment());

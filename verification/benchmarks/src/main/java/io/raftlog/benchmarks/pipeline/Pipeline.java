@@ -22,6 +22,11 @@ import java.util.function.Consumer;
 public final class Pipeline {
   private static final String BACKLOG = "backlog";
   private static final List<String> TOPICS = List.of(LiveLoad.TOPIC, BACKLOG);
+  private static final String ORDINARY_BACKLOG = "ordinary";
+
+  /** The ordinary backlog has 120 MB, and takes 20 s to write. */
+  private static final int ORDINARY_RECORDS = 100_000;
+
   private static final int CLIENT_CONSUMERS = 8;
   private static final int FILL_IN_FLIGHT = 8_192;
 
@@ -67,6 +72,7 @@ public final class Pipeline {
     List<WaitingLoad> waitingLoads =
         WAITING_LOADS.stream().filter(load -> meter.wants(load.row())).toList();
     List<String> topics = new ArrayList<>(TOPICS);
+    topics.add(ORDINARY_BACKLOG);
     waitingLoads.forEach(load -> topics.add(load.row().label()));
     try (Servers servers = new Servers()) {
       List<String> addresses =
@@ -81,6 +87,9 @@ public final class Pipeline {
         Pipeline pipeline = new Pipeline(clients, payloads, meter, subject);
         pipeline.live(Row.LIVE, CLIENT_CONSUMERS);
         pipeline.backlog(backlogRecords, Map.of(Row.BACKLOG_1, 1, Row.BACKLOG_8, CLIENT_CONSUMERS));
+        pipeline.ordinaryBacklog(
+            Math.min(ORDINARY_RECORDS, backlogRecords),
+            Map.of(Row.ORDINARY_1, 1, Row.ORDINARY_8, CLIENT_CONSUMERS));
         for (WaitingLoad load : waitingLoads) {
           pipeline.waiting(load, Math.min(load.records(), backlogRecords));
         }
@@ -109,17 +118,30 @@ public final class Pipeline {
 
   private void backlog(int records, Map<Row, Integer> consumers)
       throws IOException, InterruptedException {
-    List<Row> rows = consumers.keySet().stream().filter(meter::wants).sorted().toList();
-    if (rows.isEmpty()) {
-      return;
+    if (consumers.keySet().stream().anyMatch(meter::wants)) {
+      fill(BACKLOG, records);
+      measureDrains(BACKLOG, records, consumers);
     }
-    fill(BACKLOG, records);
-    for (Row row : rows) {
+  }
+
+  /** Writes a backlog with the producer and the schedule of a paced row, and drains it. */
+  private void ordinaryBacklog(int records, Map<Row, Integer> consumers)
+      throws IOException, InterruptedException {
+    if (consumers.keySet().stream().anyMatch(meter::wants)) {
+      Source source = new Source(payloads, FILL_IN_FLIGHT);
+      Clients.Sender producer = clients.pacedProducer(ORDINARY_BACKLOG, Row.PACED_5000);
+      new FixedRate(source, producer, Row.PACED_5000.perSecond()).sendUpTo(records);
+      source.flush();
+      measureDrains(ORDINARY_BACKLOG, records, consumers);
+    }
+  }
+
+  private void measureDrains(String topic, int records, Map<Row, Integer> consumers)
+      throws IOException, InterruptedException {
+    for (Row row : consumers.keySet().stream().filter(meter::wants).sorted().toList()) {
       try (Clients.Group group =
           clients.group(
-              BACKLOG,
-              Objects.requireNonNull(consumers.get(row)),
-              Clients.Handler.of(this::count))) {
+              topic, Objects.requireNonNull(consumers.get(row)), Clients.Handler.of(this::count))) {
         meter.measure(row, subject, time -> drain(group, records, time));
       }
     }
@@ -174,10 +196,10 @@ public final class Pipeline {
     long drainNanos = 0;
     long handled = 0;
     do {
-      arrivals = new Arrivals();
+      arrivals = new Arrivals(records);
       group.rewind();
       arrivals.await(records);
-      drainNanos += System.nanoTime() - arrivals.firstNanos();
+      drainNanos += arrivals.elapsedNanos();
       handled += records;
     } while (System.nanoTime() - startNanos < time.toNanos());
     return Map.of(Row.RATE, handled * 1e9 / drainNanos);

@@ -27,6 +27,10 @@ import java.util.stream.Stream;
  */
 final class ComparisonSection {
   private static final String REFUSED = "refused";
+  private static final String BACKLOGS =
+      "One producer writes each backlog beforehand, with the same records, keys and pace for every"
+          + " system. At full speed it fills large batches. At 5,000 records/s, as in ordinary"
+          + " operation, the batches are small.";
   private static final Color EMBEDDED = new Color(0xe6a23c);
   private static final Color NO_SYNC = new Color(0x777777);
 
@@ -129,8 +133,11 @@ final class ComparisonSection {
     }
     lines.addAll(List.of("## " + heading, ""));
     lines.addAll(table.lines());
+    if (rows.contains(Row.ORDINARY_1) || rows.contains(Row.ORDINARY_8)) {
+      lines.addAll(List.of("", BACKLOGS));
+    }
+    lines.addAll(Method.link(heading));
     lines.add("");
-    lines.addAll(Method.text(key));
     if (panels.size() > 1) {
       String file = "benchmarks-" + key + ".png";
       Bars.draw(folder.resolve(file), panels);
@@ -254,9 +261,8 @@ final class ComparisonSection {
             new Bars.Panel("%s, %s (%s is better)".formatted(row.title(), figure, better), bars));
   }
 
-  /** Explains the warm-up rule, and lists the series that have no figure. */
+  /** Lists the series that have no figure. */
   private void refusals() {
-    lines.addAll(Method.heading("## Warm-up", "warm-up"));
     List<String> refusals = new ArrayList<>();
     for (Row row : Row.values()) {
       for (Series one : of(row).toList()) {
@@ -267,9 +273,9 @@ final class ComparisonSection {
       }
     }
     if (refusals.isEmpty()) {
-      lines.remove(lines.size() - 1); // the empty line after the text
+      lines.remove(lines.size() - 1); // the empty line after the last section
     } else {
-      lines.addAll(List.of("These measurements were refused:", ""));
+      lines.addAll(List.of("## Measurements that were refused", ""));
       lines.addAll(refusals);
     }
   }

@@ -30,7 +30,7 @@ final class FailoverSection {
     if (runs.isEmpty()) {
       return List.of();
     }
-    List<String> lines = new ArrayList<>(Method.heading("## Leader's process killed", "failover"));
+    List<String> lines = new ArrayList<>(List.of("## Leader's process killed", ""));
     Table table = new Table("", "kills", "p50 ms", "min ms", "max ms", "stuck", "lost", "settings");
     runs.forEach((name, ofName) -> table.row(row(name, ofName)));
     lines.addAll(table.lines());

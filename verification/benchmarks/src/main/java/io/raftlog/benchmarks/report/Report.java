@@ -23,6 +23,30 @@ public final class Report {
   /** The workloads that share the page of the comparison, if there is one. */
   private static final Set<String> OF_PROCESSES = Set.of("footprint", "failover");
 
+  private static final String BENCHMARKS =
+      """
+      # Benchmarks
+
+      [The benchmarks](../../verification/benchmarks/README.md) generate this page. \
+      [Method](method.md) describes each load, and [Performance](performance.md) explains the \
+      bottlenecks.
+      All replicas and the load share [one machine](#machine-and-commands) and one disk, so use \
+      the figures for comparison, not for capacity planning.
+
+      Each figure is the median of three periods after a [warm-up](method.md#periods-and-warm-up), \
+      followed by their range. The best median is bold only if its range overlaps no other.
+      raftlog always syncs a record to disk before acknowledging it; Kafka without fsync does not.\
+      """;
+
+  private static final String WORKLOADS =
+      """
+      # Workloads
+
+      Each figure is the median of its rounds, followed in some places by their range. The warm-up \
+      has a fixed length, so compare figures only within one run.
+      `docs/evidence/performance.md` and `docs/evidence/method.md` describe the loads.\
+      """;
+
   private final Results results;
   private final List<String> lines = new ArrayList<>();
 
@@ -46,28 +70,28 @@ public final class Report {
     Files.createDirectories(folder);
     List<Series> series = results.currentSeries();
     ScenarioSection scenarios = new ScenarioSection(results.observations());
-    List<List<String>> processes =
-        List.of(scenarios.footprint(), new FailoverSection(results.failovers()).lines());
+    List<String> footprint = scenarios.footprint();
+    List<String> failover = new FailoverSection(results.failovers()).lines();
     List<List<String>> others = new ArrayList<>();
     List<Results.Failure> failures = new ArrayList<>(results.failures());
     List<Path> pages = new ArrayList<>();
     if (series.isEmpty()) {
-      others.addAll(processes);
+      others.addAll(List.of(footprint, failover));
     } else {
       List<Results.Failure> ofProcesses =
           failures.stream().filter(failure -> OF_PROCESSES.contains(failure.workload())).toList();
       failures.removeAll(ofProcesses);
-      begin("# Benchmarks", "benchmarks");
+      begin(BENCHMARKS);
       section(new ComparisonSection(series, folder).write());
-      processes.forEach(this::section);
+      sectionWithMethod(footprint, "Footprint");
+      sectionWithMethod(failover, "Failover");
       runs();
-      section(List.of(Method.text("repeat").get(0)));
       contenders(series.stream().map(one -> new Entrant(one.contender(), one.description())));
       pages.add(end(folder.resolve("benchmarks.md"), ofProcesses));
     }
     others.add(scenarios.lines());
     if (!others.stream().allMatch(List::isEmpty) || !failures.isEmpty()) {
-      begin("# Workloads", "workloads");
+      begin(WORKLOADS);
       others.forEach(this::section);
       runs();
       pages.add(end(folder.resolve("workloads.md"), failures));
@@ -75,9 +99,9 @@ public final class Report {
     return pages;
   }
 
-  private void begin(String title, String key) {
+  private void begin(String introduction) {
     lines.clear();
-    lines.addAll(List.of(title, "", Method.text(key).get(0)));
+    lines.add(introduction);
   }
 
   private Path end(Path file, List<Results.Failure> failures) throws IOException {
@@ -142,6 +166,13 @@ public final class Report {
     if (!section.isEmpty()) {
       lines.add("");
       lines.addAll(section);
+    }
+  }
+
+  private void sectionWithMethod(List<String> section, String methodHeading) {
+    if (!section.isEmpty()) {
+      section(section);
+      lines.addAll(Method.link(methodHeading));
     }
   }
 

@@ -41,8 +41,7 @@ final class ScenarioSection {
         (label, title) -> {
           List<String> section = section("### " + title, label);
           if (!section.isEmpty()) {
-            lines.addAll(
-                lines.isEmpty() ? Method.heading("## raftlog alone", "alone") : List.of(""));
+            lines.addAll(lines.isEmpty() ? List.of("## raftlog alone", "") : List.of(""));
             lines.addAll(section);
           }
         });
@@ -68,7 +67,7 @@ final class ScenarioSection {
           .findFirst()
           .ifPresentOrElse(table -> table.addAll(row), () -> tables.add(new ArrayList<>(row)));
     }
-    List<String> lines = new ArrayList<>(Method.heading(title, workload));
+    List<String> lines = new ArrayList<>(List.of(title, ""));
     for (int i = 0; i < tables.size(); i++) {
       if (i > 0) {
         lines.add("");

@@ -69,6 +69,25 @@ class ComparisonSectionTest {
   }
 
   @Test
+  void shouldSayHowEachBacklogWasWritten() throws IOException {
+    String page =
+        pageOf(
+            series(Row.ORDINARY_8, "raftlog", WARM, 1, 1, 1),
+            series(Row.ORDINARY_8, "kafka", WARM, 2, 2, 2),
+            series(Row.BACKLOG_8, "raftlog", WARM, 3, 3, 3),
+            series(Row.BACKLOG_8, "kafka", WARM, 4, 4, 4));
+
+    assertThat(page)
+        .containsSubsequence(
+            "## Through clients",
+            "a backlog written at full speed, records/s | 3.0 | **4.0** |",
+            "a backlog written at 5,000 records/s, records/s | 1.0 | **2.0** |",
+            "(method.md#through-clients)",
+            "(benchmarks-through-clients.png)")
+        .doesNotContain("## Latency under load");
+  }
+
+  @Test
   void shouldShowCostsInTheirOwnSection() throws IOException {
     Period period = new Period(10, 10, 0, Map.of(Row.CPU, 4.0, Row.ALLOCATED, 9.0, Row.SYNCS, 1.0));
     String page =

@@ -17,7 +17,7 @@ class PublishedPageTest {
     new Report(Results.read(EVIDENCE.resolve("benchmarks.jsonl"))).write(folder);
 
     assertThat(EVIDENCE.resolve("benchmarks.md"))
-        .as("generate the page again, with the command under \"Machine and commands\"")
+        .as("generate the page again, with the --from command in this module's README")
         .hasSameTextualContentAs(folder.resolve("benchmarks.md"));
   }
 }

@@ -40,12 +40,12 @@ class ReportTest {
   }
 
   @Test
-  void shouldDescribeOnlyTheWorkloadsThatRan() throws IOException {
+  void shouldShowOnlyTheWorkloadsThatRan() throws IOException {
     new Report(results()).write(folder);
 
     assertThat(Files.readString(folder.resolve("workloads.md")))
-        .contains("## Leader's process killed", "Events have 100 random bytes")
-        .doesNotContain("pre-touched heap of 512 MiB");
+        .contains("## Leader's process killed", "### Conditional appends")
+        .doesNotContain("## One replica as a process");
   }
 
   @Test
