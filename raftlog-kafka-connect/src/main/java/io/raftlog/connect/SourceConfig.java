@@ -74,7 +74,7 @@ final class SourceConfig extends AbstractConfig {
             ConfigDef.Type.BOOLEAN,
             false,
             Importance.LOW,
-            "Whether to connect without TLS, on a network that is already encrypted.")
+            "Whether to connect without TLS, on a network that is already encrypted. Ignored if raftlog.ca.file is set.")
         .define(
             RETRY_TIMEOUT,
             ConfigDef.Type.LONG,

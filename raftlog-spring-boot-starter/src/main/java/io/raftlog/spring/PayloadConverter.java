@@ -10,9 +10,26 @@ import org.jspecify.annotations.Nullable;
  * the converter. Implementations must be thread-safe.
  *
  * <p>The default uses a copy of the application's mapper bean, and prefers Jackson 3 to Jackson 2.
- * The copy keeps the offsets and zones of times, and rejects a class whose JSON would lose a field.
  * If the application has several Jackson 2 mappers, none of them primary, and no Jackson 3 mapper,
- * it uses the mapper that writes JSON, and startup fails unless exactly one of them does.
+ * it uses the mapper that writes JSON, and startup fails unless exactly one of them does. A Jackson
+ * 2 mapper is copied at the first payload, so configure it before then. The copy differs in these
+ * ways:
+ *
+ * <ul>
+ *   <li>It rejects a class whose JSON would lose a field, or an enum in which two constants have
+ *       the same JSON. The check covers the declared types of all properties, whatever their
+ *       values. A field that is {@code transient} or has {@code JsonIgnore} is left out.
+ *   <li>An {@code OffsetDateTime} keeps its offset, and a {@code ZonedDateTime} keeps its zone.
+ *       Both are written as text.
+ *   <li>A final field with a getter is restored, even if it has an initializer.
+ *   <li>The elements of an appended list or map, and the content of a generic class, have their
+ *       {@code JsonTypeInfo} type ids.
+ * </ul>
+ *
+ * <p>With Jackson 2, payloads have the format of the only or primary mapper. If that is an {@code
+ * XmlMapper}, they are stored as XML, and the starter logs a warning. This can happen by accident,
+ * because Spring Boot 3 defines no mapper beside an {@code XmlMapper} bean. To change the format of
+ * a log that has records, write a converter that reads both formats.
  */
 public interface PayloadConverter {
   /** {@return the payload for an object} */

@@ -14,6 +14,23 @@ import java.lang.annotation.Target;
  * <p>A {@link RaftLogListener} for an annotated class never receives records of other types, but it
  * does receive the subclasses in its {@code JsonSubTypes}, and records without the header. See
  * {@link RaftLogListener.UnknownTypes} for types that no listener accepts.
+ *
+ * <p>Classes that are views of one event get the same explicit name. A parameter such as {@code
+ * Envelope<Paid>} is rejected, because the header names only {@code Envelope}. Use a class without
+ * type parameters, or {@code Envelope<Event>} with {@code JsonTypeInfo} on the interface {@code
+ * Event}. If the log has no other content, you may annotate {@code Envelope} instead.
+ *
+ * <p>A listener can ignore records whose name it does not accept, so replace an inherited name such
+ * as {@code transfer} in separate releases:
+ *
+ * <ol>
+ *   <li>If a listener takes the supertype, list the subclasses in the supertype's {@code
+ *       JsonSubTypes}, or their simple names in its {@link #aliases}.
+ *   <li>Annotate each subclass with {@code @RaftLogType(aliases = "transfer")}. New records then
+ *       carry the simple class name, which the previous release also accepts. Records that are
+ *       stored as {@code transfer} remain ambiguous.
+ *   <li>Remove the alias when no listener or decider will read those records again.
+ * </ol>
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -12,6 +12,20 @@ import io.raftlog.internal.raft.TwoHistoriesException;
  * <p>There are no false alarms: for a given origin and term, the checksum depends only on committed
  * entries. Because the checksum is chained, neither later elections nor trims hide a difference.
  *
+ * <p>The check has these gaps:
+ *
+ * <ul>
+ *   <li>A follower can lose its records silently if it had not yet saved that they were committed.
+ *   <li>It can also lose them if the leader has trimmed past the follower's last entry, unless the
+ *       follower's history has the later timestamps.
+ *   <li>Before it stops, a follower can store entries of the other history, including a trim that
+ *       deletes its own records. This can happen if its log ends exactly where the leader's
+ *       retained log begins, or where the leader's log ended at its election.
+ *   <li>A difference can be missed if both histories have identical timestamps, as with unset
+ *       clocks, or if it precedes an upgrade, an import or the installation of a leader's
+ *       checkpoint.
+ * </ul>
+ *
  * <p>The lineage covers the index, term and timestamp of each term's first committed entry. It is
  * stored in the hard state, because release be8fe89e rejects trailing bytes in a checkpoint.
  */
