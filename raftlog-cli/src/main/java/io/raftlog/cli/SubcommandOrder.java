@@ -14,9 +14,19 @@ import picocli.CommandLine;
 final class SubcommandOrder {
   private SubcommandOrder() {}
 
+  /**
+   * Returns the word that stands in the command's place. Returns an empty string if there is none,
+   * or if {@code --version} precedes it and the root command therefore responds.
+   */
+  static String commandWord(CommandLine root, String... args) {
+    List<String> words = List.of(args);
+    int at = commandIndex(root, words);
+    return at < words.size() && !words.subList(0, at).contains("--version") ? words.get(at) : "";
+  }
+
   static String[] normalize(CommandLine root, String... args) {
     List<String> words = new ArrayList<>(List.of(args));
-    int at = nextOperand(words, 0, List.of(root, new CommandLine(new Connection())));
+    int at = commandIndex(root, words);
     CommandLine command = at < words.size() ? root.getSubcommands().get(words.get(at)) : null;
     if (command == null) {
       return args;
@@ -36,6 +46,12 @@ final class SubcommandOrder {
       words.add(at + 1, command.getSubcommands().keySet().iterator().next());
     }
     return words.toArray(String[]::new);
+  }
+
+  private static int commandIndex(CommandLine root, List<String> words) {
+    return words.isEmpty() || !words.get(0).startsWith("-")
+        ? 0
+        : nextOperand(words, 0, List.of(root, new CommandLine(new Connection())));
   }
 
   /**

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.admin.internal.protocol.Words;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ArgumentsTest {
@@ -30,6 +34,28 @@ class ArgumentsTest {
     assertThat(shell.fails(Exit.USAGE, "consumers")).contains("did you mean subscriptions?");
     assertThat(shell.fails(Exit.USAGE, "topics list")).contains("did you mean logs?");
     assertThat(shell.ok("help logs create")).contains("--max-size");
+  }
+
+  @Test
+  void shouldInspectOnlyTheCommandThatRuns() {
+    assertThat(inspected("read orders")).containsExactly("read");
+    assertThat(inspected("--json --ca status read orders")).containsExactly("read");
+    assertThat(inspected("groups list")).containsExactly("subscriptions", "groups");
+    for (String words : List.of("--help", "stauts", "--version --help read")) {
+      assertThat(inspected(words)).as(words).contains("status", "read", "verify");
+    }
+  }
+
+  private static Set<String> inspected(String words) {
+    OutputStream unread = OutputStream.nullOutputStream();
+    Terminal terminal = new Terminal(InputStream.nullInputStream(), unread, unread, Map.of());
+    return Main.parserFor(terminal, words.split(" ", -1)).getSubcommands().keySet();
+  }
+
+  @Test
+  void shouldPrintTimesWithThreeDecimalsInUtc() {
+    assertThat(Values.time(0)).isEqualTo("1970-01-01T00:00:00.000Z");
+    assertThat(Values.time(1_769_860_800_120L)).isEqualTo("2026-01-31T12:00:00.120Z");
   }
 
   @Test
