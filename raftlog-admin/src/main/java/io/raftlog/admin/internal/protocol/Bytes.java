@@ -3,7 +3,7 @@ package io.raftlog.admin.internal.protocol;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.util.Arrays;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param size the full length in bytes if the value was shortened, and otherwise null
  */
 public record Bytes(@Nullable String text, @Nullable String base64, @Nullable Integer size) {
+  private static final int REPLACEMENT_CHARACTER = 0xFFFD;
+
   public Bytes(@Nullable String text, @Nullable String base64) {
     this(text, base64, null);
   }
@@ -35,15 +37,25 @@ public record Bytes(@Nullable String text, @Nullable String base64, @Nullable In
   }
 
   public static Bytes of(ByteBuffer bytes) {
-    try {
-      String text = UTF_8.newDecoder().decode(bytes.duplicate()).toString();
-      if (text.chars().allMatch(c -> c >= ' ' || c == '\n' || c == '\r' || c == '\t')) {
+    byte[] array = new byte[bytes.remaining()];
+    bytes.get(bytes.position(), array);
+    if (!hasUnusualControl(array)) {
+      // The constructor is much faster than a CharsetDecoder, but replaces invalid UTF-8 silently.
+      String text = new String(array, UTF_8);
+      if (text.indexOf(REPLACEMENT_CHARACTER) < 0 || Arrays.equals(text.getBytes(UTF_8), array)) {
         return new Bytes(text, null);
       }
-    } catch (CharacterCodingException e) {
-      // The value is not valid UTF-8, so fall back to Base64.
     }
-    return new Bytes(null, UTF_8.decode(Base64.getEncoder().encode(bytes.duplicate())).toString());
+    return new Bytes(null, Base64.getEncoder().encodeToString(array));
+  }
+
+  private static boolean hasUnusualControl(byte[] bytes) {
+    for (byte b : bytes) {
+      if (b >= 0 && b < ' ' && b != '\n' && b != '\r' && b != '\t') {
+        return true;
+      }
+    }
+    return false;
   }
 
   public byte[] decode() {
@@ -51,8 +63,12 @@ public record Bytes(@Nullable String text, @Nullable String base64, @Nullable In
       throw new IllegalArgumentException(
           "the value was shortened from %s bytes; use the whole value".formatted(size));
     }
-    if (text != null && base64 == null && UTF_8.newEncoder().canEncode(text)) {
-      return text.getBytes(UTF_8);
+    if (text != null && base64 == null) {
+      // An unpaired surrogate is encoded as a question mark, so it does not survive a round trip.
+      byte[] bytes = text.getBytes(UTF_8);
+      if (new String(bytes, UTF_8).equals(text)) {
+        return bytes;
+      }
     }
     if (text == null && base64 != null) {
       return Base64.getDecoder().decode(base64);
