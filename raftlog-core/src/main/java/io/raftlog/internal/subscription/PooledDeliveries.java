@@ -24,6 +24,9 @@ import org.slf4j.MDC;
  * Calls a node's subscribers, each on a thread of its own. The number of threads is bounded;
  * further tasks wait in a queue. A subscription has one task here at most, which bounds the queue.
  * Thread-safe.
+ *
+ * <p>Only one thread is woken at a time, and it wakes the next before it runs its own task. A
+ * thread that finishes meanwhile takes a queued task, so a burst of short tasks needs few wake-ups.
  */
 public final class PooledDeliveries implements DeliveryThreads {
   private static final Logger LOG = LoggerFactory.getLogger(PooledDeliveries.class);
@@ -37,14 +40,20 @@ public final class PooledDeliveries implements DeliveryThreads {
   private final AtomicBoolean lacksThreads = new AtomicBoolean();
   private final ReentrantLock lock = new ReentrantLock();
 
-  /**
-   * The tasks that wait because {@code maxRunning} tasks are running, in order. Changed under the
-   * lock.
-   */
+  private final Runnable worker = this::work;
+  private final Runnable starter = this::maybeStart;
+
+  /** The tasks that have no thread yet, in order. Changed under the lock. */
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
   /** The number of threads that are running tasks or being started. Guarded by the lock. */
   private int running;
+
+  /** Whether a thread is being started, and has not looked for a task yet. Guarded by the lock. */
+  private boolean isStarting;
+
+  /** Whether {@code maxRunning} threads are running tasks. Changed under the lock. */
+  private volatile boolean isFull;
 
   /**
    * Creates a pool that starts threads on demand. Its queue is a SynchronousQueue, since a timed
@@ -71,14 +80,19 @@ public final class PooledDeliveries implements DeliveryThreads {
       Callbacks.run(task);
       return;
     }
-    Runnable first = () -> runFrom(task);
-    if (mayRunNow(task)) {
-      start(first);
-    } else {
-      try {
-        shortage.begins(this::hasWaitingTasks, this::warnOfShortage);
-      } catch (OutOfMemoryError e) {
-        // The task is queued. An error would tell the caller that the task will not run.
+    lock.lock();
+    try {
+      waiting.add(task);
+    } finally {
+      lock.unlock();
+    }
+    try {
+      maybeStart();
+    } catch (OutOfMemoryError e) {
+      // The error tells the caller that the task will not run, which is untrue once a thread has
+      // it.
+      if (waiting.remove(task)) {
+        throw e;
       }
     }
   }
@@ -91,14 +105,26 @@ public final class PooledDeliveries implements DeliveryThreads {
         waiting.size());
   }
 
-  /** Counts the task as running and returns true, or queues it if too many are running. */
-  private boolean mayRunNow(Runnable task) {
+  /** Starts a thread if a task needs one, and no other thread is about to take that task. */
+  private void maybeStart() {
+    if (tryReserveThread()) {
+      start();
+    } else if (hasWaitingTasks()) {
+      try {
+        shortage.begins(this::hasWaitingTasks, this::warnOfShortage);
+      } catch (OutOfMemoryError e) {
+        // The task is queued. An error would tell the caller that the task will not run.
+      }
+    }
+  }
+
+  private boolean tryReserveThread() {
     lock.lock();
     try {
-      if (running == maxRunning) {
-        waiting.add(task);
+      if (isStarting || running == maxRunning || waiting.isEmpty()) {
         return false;
       }
+      isStarting = true;
       running++;
       return true;
     } finally {
@@ -106,15 +132,12 @@ public final class PooledDeliveries implements DeliveryThreads {
     }
   }
 
-  /**
-   * Starts a thread for a task, or retries later if no thread can be started. The task keeps
-   * counting as running meanwhile, because queued tasks may depend on its thread to run them.
-   */
-  private void start(Runnable first) {
+  /** Starts the reserved thread, or retries later if no thread can be started. */
+  private void start() {
     try {
-      startOrThrow(first);
+      startOrThrow();
     } catch (OutOfMemoryError e) {
-      timer.executeWithRetry(() -> startOrThrow(first), RETRY_NANOS);
+      retryLater();
       if (!lacksThreads.getAndSet(true)) {
         try {
           LOG.warn("no thread could be started for a subscriber, will try again", e);
@@ -125,19 +148,38 @@ public final class PooledDeliveries implements DeliveryThreads {
     }
   }
 
-  private void startOrThrow(Runnable first) {
+  /** Schedules another start. If that fails too, frees the reservation for the next task. */
+  private void retryLater() {
     try {
-      pool.execute(first);
+      timer.executeWithRetry(this::startOrThrow, RETRY_NANOS);
+    } catch (OutOfMemoryError e) {
+      lock.lock();
+      try {
+        isStarting = false;
+        running--;
+      } finally {
+        lock.unlock();
+      }
+      throw e;
+    }
+  }
+
+  private void startOrThrow() {
+    try {
+      pool.execute(worker);
     } catch (RejectedExecutionException shutDown) {
-      first.run();
+      work();
     }
     lacksThreads.set(false);
   }
 
-  private void runFrom(Runnable first) {
+  private void work() {
     Thread thread = Thread.currentThread();
     ClassLoader loader = thread.getContextClassLoader();
-    for (Runnable next = first; next != null; next = nextOrLeave()) {
+    Runnable next = nextOrLeave(true);
+    // The task may block, so the next task cannot wait for this thread.
+    Callbacks.run(starter);
+    for (; next != null; next = nextOrLeave(false)) {
       Callbacks.run(next);
       // A subscriber may have set a loader or MDC entries, which must not reach other subscribers.
       thread.setContextClassLoader(loader);
@@ -145,13 +187,15 @@ public final class PooledDeliveries implements DeliveryThreads {
     }
   }
 
-  private @Nullable Runnable nextOrLeave() {
+  private @Nullable Runnable nextOrLeave(boolean hasJustStarted) {
     lock.lock();
     try {
+      isStarting &= !hasJustStarted;
       Runnable next = waiting.poll();
       if (next == null) {
         running--;
       }
+      isFull = running == maxRunning && !isStarting;
       return next;
     } finally {
       lock.unlock();
@@ -165,7 +209,7 @@ public final class PooledDeliveries implements DeliveryThreads {
 
   @Override
   public boolean hasWaitingTasks() {
-    return !waiting.isEmpty();
+    return isFull && !waiting.isEmpty();
   }
 
   /** Ends each thread as soon as its subscriber returns. Does not wait for that. */

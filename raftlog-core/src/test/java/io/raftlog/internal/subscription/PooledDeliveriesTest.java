@@ -127,6 +127,35 @@ class PooledDeliveriesTest {
   }
 
   @Test
+  void shouldWakeOneThreadForABurstOfShortTasks() {
+    AtomicInteger started = new AtomicInteger();
+    PooledDeliveries pool =
+        new PooledDeliveries(
+            new NodeId("n1"),
+            100,
+            timer,
+            task -> {
+              started.incrementAndGet();
+              return new Thread(
+                  () -> {
+                    block();
+                    task.run();
+                  });
+            });
+    CountDownLatch handled = new CountDownLatch(50);
+
+    for (int i = 0; i < 50; i++) {
+      pool.execute(handled::countDown);
+    }
+
+    assertThat(started).hasValue(1);
+    assertThat(pool.hasWaitingTasks()).as("threads are scarce").isFalse();
+    gate.countDown();
+    await().atMost(SOON).until(() -> handled.getCount() == 0);
+    pool.shutdown();
+  }
+
+  @Test
   void shouldUseOneThreadForTasksThatDoNotOverlap() {
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
     for (int i = 1; i <= 20; i++) {
