@@ -2,6 +2,7 @@ package io.raftlog.internal.node;
 
 import io.raftlog.NodeStartException;
 import io.raftlog.internal.format.entry.Lz4;
+import java.nio.ByteBuffer;
 
 /**
  * Loads the classes that are found by name, when a node or client starts. A minimized jar may lack
@@ -12,7 +13,7 @@ public final class ClassesByName {
 
   public static void load() {
     try {
-      var unused = Lz4.compress(new byte[1]);
+      var unused = Lz4.tryCompress(ByteBuffer.allocate(1), 1, 0, 0);
     } catch (LinkageError | AssertionError e) {
       throw new NodeStartException(
           NodeStartException.Reason.OTHER,

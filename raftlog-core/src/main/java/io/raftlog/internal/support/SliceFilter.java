@@ -83,6 +83,12 @@ public final class SliceFilter {
     return cursors;
   }
 
+  /** Returns the filter with which a reader continues at an offset. */
+  public SliceFilter from(long offset) {
+    return new SliceFilter(
+        Arrays.stream(firstOffsets).map(first -> Math.max(first, offset)).toArray(), keyHash);
+  }
+
   /** Tests a record by its {@linkplain Slicing#hashOf hash}. */
   public boolean accepts(long hash, long offset) {
     return keyHash == ANY_KEY

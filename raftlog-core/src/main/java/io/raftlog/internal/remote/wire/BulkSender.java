@@ -5,6 +5,7 @@ import io.raftlog.internal.format.entry.Lz4;
 import io.raftlog.internal.remote.proto.Bulk;
 import io.raftlog.internal.remote.proto.Part;
 import io.raftlog.internal.remote.proto.Request;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -110,11 +111,12 @@ public final class BulkSender {
     if (frame.length < MIN_BYTES || framesToSkip-- > 0) {
       return null;
     }
-    byte[] compressed = Lz4.compress(frame);
-    boolean saves = compressed.length < frame.length - frame.length / 8;
+    byte[] compressed =
+        Lz4.tryCompress(ByteBuffer.wrap(frame), frame.length, 0, frame.length - frame.length / 8);
+    boolean saves = compressed != null;
     framesToSkip = saves ? 0 : compressionPause;
     compressionPause = saves ? 0 : Math.min(2 * compressionPause + 1, MAX_SKIPPED);
-    return saves ? compressed : null;
+    return compressed;
   }
 
   private void flush() {
@@ -193,6 +195,11 @@ public final class BulkSender {
   /** Whether any queued frame's {@code head}, as passed to {@link #send}, matches the predicate. */
   public boolean holds(Predicate<Request> which) {
     return !queue.isEmpty() && queue.stream().anyMatch(frame -> which.test(frame.head));
+  }
+
+  /** See {@link SendWindow#isFast}. */
+  public boolean isLinkFast() {
+    return window.isFast();
   }
 
   /** The memory that queued frames occupy. */

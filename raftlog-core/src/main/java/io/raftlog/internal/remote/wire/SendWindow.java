@@ -48,7 +48,15 @@ final class SendWindow {
    */
   private static final int REBASE_ROUND_TRIPS = 40;
 
-  private record Probe(long sentBytes, long inTransitBytes, long sentNanos, boolean measuresBase) {}
+  /** The time to send one byte at about 140 MB/s, which a link of 1 Gbit/s cannot reach. */
+  private static final long FAST_NANOS_PER_BYTE = 7;
+
+  /** A link stays fast for this many probes, because a busy receiver also delays its echoes. */
+  private static final int FAST_PROBES = 32;
+
+  /** {@code burstBytes} were sent at the same time as the probe, so they took at most as long. */
+  private record Probe(
+      long sentBytes, long inTransitBytes, long burstBytes, long sentNanos, boolean measuresBase) {}
 
   private final Runnable sendProbe;
   private final ArrayDeque<Probe> probes = new ArrayDeque<>();
@@ -66,6 +74,9 @@ final class SendWindow {
 
   private long baseNanos = MAX_BASE_NANOS;
   private long rebaseNanos;
+  private long burstBytes;
+  private long burstNanos;
+  private int fastProbesLeft;
 
   SendWindow(Runnable sendProbe, long nowNanos) {
     this.sendProbe = sendProbe;
@@ -74,6 +85,11 @@ final class SendWindow {
 
   long bytes() {
     return bytes;
+  }
+
+  /** Whether the link has recently carried data so fast that CPU time matters more than bytes. */
+  boolean isFast() {
+    return fastProbesLeft > 0;
   }
 
   /** The maximum size of one frame, and about the maximum distance between two probes. */
@@ -103,6 +119,8 @@ final class SendWindow {
 
   void sent(int frameBytes, long nowNanos) {
     sentBytes += frameBytes;
+    burstBytes = (nowNanos == burstNanos ? burstBytes : 0) + frameBytes;
+    burstNanos = nowNanos;
     if (sentBytes - probedBytes + frameBytes > stepBytes()) {
       probe(nowNanos, false);
     }
@@ -110,7 +128,13 @@ final class SendWindow {
 
   private void probe(long nowNanos, boolean measuresBase) {
     probedBytes = sentBytes;
-    probes.add(new Probe(sentBytes, sentBytes - acknowledgedBytes, nowNanos, measuresBase));
+    probes.add(
+        new Probe(
+            sentBytes,
+            sentBytes - acknowledgedBytes,
+            measuresBase ? 0 : burstBytes,
+            nowNanos,
+            measuresBase));
     sendProbe.run();
   }
 
@@ -122,6 +146,10 @@ final class SendWindow {
     acknowledgedBytes = probe.sentBytes;
     long roundTripNanos = Math.max(1, nowNanos - probe.sentNanos);
     baseNanos = Math.min(probe.measuresBase ? MAX_BASE_NANOS : baseNanos, roundTripNanos);
+    fastProbesLeft =
+        roundTripNanos <= probe.burstBytes * FAST_NANOS_PER_BYTE
+            ? FAST_PROBES
+            : Math.max(0, fastProbesLeft - 1);
     if (probe.measuresBase) {
       rebaseNanos = nowNanos + Math.max(REBASE_NANOS, REBASE_ROUND_TRIPS * baseNanos);
       return;

@@ -7,9 +7,11 @@ import io.raftlog.ReadResult;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.remote.proto.Records;
 import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.support.SliceFilter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Converts between log entries and a reply that carries them as they are stored. Thread-safe. */
 public final class WholeEntries {
@@ -29,29 +31,34 @@ public final class WholeEntries {
   }
 
   /**
-   * Returns the records from an offset on. The size of each entry is checked before it is
-   * decompressed.
+   * Returns the records from an offset on, or those of them that a filter accepts. The size of each
+   * entry is checked before it is decompressed.
    *
    * @throws MalformedEntryException if the entries are corrupt, too large or not the requested ones
    */
-  public static ReadResult unpack(Records reply, long offset) {
+  public static ReadResult unpack(Records reply, long offset, @Nullable SliceFilter filter) {
+    long next = offset;
     List<LogRecord> records = new ArrayList<>();
     long allowedBytes = Math.min(reply.getEntriesPlainLength(), Messages.MAX_READ_BYTES);
     for (ByteString bytes : reply.getEntriesList()) {
       LogEntry entry = LogEntry.parse(ByteBuffer.wrap(bytes.toByteArray()));
       allowedBytes -= entry.uncompressedLength();
-      long next = offset + records.size();
       if (allowedBytes < 0 || !entry.holds(next)) {
         throw new MalformedEntryException(
             "entry %s of a reply is too large, or does not hold offset %s"
                 .formatted(entry.index(), next));
       }
-      var unused = entry.collect(next, Integer.MAX_VALUE, Long.MAX_VALUE, records);
+      if (filter == null) {
+        var unused = entry.collect(next, Integer.MAX_VALUE, Long.MAX_VALUE, records);
+        next = offset + records.size();
+      } else {
+        next = entry.scan(next, filter, Integer.MAX_VALUE, Long.MAX_VALUE, records);
+      }
     }
-    if (offset + records.size() != reply.getNextOffset()) {
+    if (next != reply.getNextOffset()) {
       throw new MalformedEntryException(
           "the entries of a reply must end at offset %s, but ended at %s"
-              .formatted(reply.getNextOffset(), offset + records.size()));
+              .formatted(reply.getNextOffset(), next));
     }
     return new ReadResult(
         records, reply.getNextOffset(), reply.getStartOffset(), reply.getEndOffset());

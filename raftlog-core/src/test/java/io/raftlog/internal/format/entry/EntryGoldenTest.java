@@ -186,7 +186,7 @@ class EntryGoldenTest {
     ByteBuffer plain = SampleEntries.repetitiveRecords();
     ByteBuffer golden = ByteBuffer.wrap(GoldenBytes.read("entry/records_compressed"));
     ByteBuffer written = SampleEntries.compressed(plain);
-    int blockAt = written.limit() - Lz4.compress(SampleEntries.bytes(plain)).length;
+    int blockAt = written.limit() - Lz4.tryCompress(plain, plain.limit(), 0, plain.limit()).length;
 
     ByteBuffer withGoldenBlock =
         ByteBuffer.wrap(SampleEntries.bytes(golden)).put(0, written, 0, blockAt);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -117,7 +118,9 @@ class Lz4Test {
     }
 
     byte[] compress(byte[] plain) throws ReflectiveOperationException {
-      return (byte[]) lz4.getMethod("compress", byte[].class).invoke(null, (Object) plain);
+      return (byte[])
+          lz4.getMethod("tryCompress", ByteBuffer.class, int.class, int.class, int.class)
+              .invoke(null, ByteBuffer.wrap(plain), plain.length, 0, Integer.MAX_VALUE);
     }
 
     boolean tryDecompress(byte[] block, byte[] plain) throws ReflectiveOperationException {

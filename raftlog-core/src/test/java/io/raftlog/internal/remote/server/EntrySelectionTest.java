@@ -3,6 +3,7 @@ package io.raftlog.internal.remote.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.LogRecord;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.format.entry.EntryDraft;
 import io.raftlog.internal.format.entry.EntryHeader;
@@ -13,17 +14,21 @@ import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.remote.proto.Records;
 import io.raftlog.internal.remote.wire.WholeEntries;
 import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.support.SliceFilter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which entries a member sends as they are stored, and how a client decodes them. */
 class EntrySelectionTest {
   private static final int RECORDS = 50;
   private static final ProducerId PRODUCER = ProducerId.of("orders");
-  private static final EntrySelection ANY = new EntrySelection(1_000, 1, 1 << 20);
+  private static final EntrySelection ANY = new EntrySelection(1_000, 1, 1 << 20, 1, false);
 
   private final List<LogEntry> log = new ArrayList<>();
 
@@ -63,9 +68,9 @@ class EntrySelectionTest {
     appendLarge(4);
 
     assertThat(select(ANY, 0, 0)).hasSize(4);
-    assertThat(select(new EntrySelection(149, 1, 1 << 20), 0, 0)).hasSize(2);
-    assertThat(select(new EntrySelection(1_000, 1, 160_000), 0, 0)).hasSize(3);
-    assertThat(select(new EntrySelection(1_000, 300_000, 1 << 20), 0, 0)).isEmpty();
+    assertThat(select(new EntrySelection(149, 1, 1 << 20, 1, false), 0, 0)).hasSize(2);
+    assertThat(select(new EntrySelection(1_000, 1, 160_000, 1, false), 0, 0)).hasSize(3);
+    assertThat(select(new EntrySelection(1_000, 300_000, 1 << 20, 1, false), 0, 0)).isEmpty();
   }
 
   @Test
@@ -92,10 +97,40 @@ class EntrySelectionTest {
   }
 
   @Test
+  void shouldSendSmallEntriesOnlyOnAFastLink() {
+    append(PRODUCER, 100, true);
+    append(PRODUCER, 100, true);
+    append(PRODUCER, 100, false);
+
+    assertThat(select(new EntrySelection(1_000, 1, 1 << 20, 1, true), 0, 0))
+        .isEqualTo(log.subList(0, 2));
+    assertThat(select(ANY, 0, 0)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false, true", "0.75, false, false", "0.25, true, true", "0.2, true, false"})
+  void shouldLetAClientSelectOnlyWithAQuarterOfTheSlicesAndAFastLink(
+      double share, boolean isLinkFast, boolean isPossible) {
+    assertThat(new EntrySelection(1, 1, 1, share, isLinkFast).isPossible()).isEqualTo(isPossible);
+  }
+
+  @Test
+  void shouldDecodeOnlyTheWantedSlicesFromTheirCursors() {
+    appendLarge(2);
+
+    ReadResult result =
+        WholeEntries.unpack(
+            WholeEntries.pack(log, 0, 100), 7, new SliceFilter(40, Map.of(1, 7L, 2, 60L)));
+
+    assertThat(result.records()).extracting(LogRecord::offset).containsExactly(41L, 81L, 82L);
+    assertThat(result.nextOffset()).isEqualTo(100);
+  }
+
+  @Test
   void shouldDecodeFromTheMiddleOfAnEntry() {
     appendLarge(2);
 
-    ReadResult result = WholeEntries.unpack(WholeEntries.pack(log, 0, 100), 7);
+    ReadResult result = WholeEntries.unpack(WholeEntries.pack(log, 0, 100), 7, null);
 
     assertThat(result.records())
         .hasSize(93)
@@ -113,7 +148,7 @@ class EntrySelectionTest {
             WholeEntries.pack(List.of(log.get(0), log.get(2)), 0, 150),
             whole.toBuilder().setEntriesPlainLength(60_000).build(),
             whole.toBuilder().setNextOffset(151).build())) {
-      assertThatThrownBy(() -> WholeEntries.unpack(wrong, 0))
+      assertThatThrownBy(() -> WholeEntries.unpack(wrong, 0, null))
           .isInstanceOf(MalformedEntryException.class);
     }
   }
