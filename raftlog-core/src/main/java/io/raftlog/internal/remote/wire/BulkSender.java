@@ -197,9 +197,9 @@ public final class BulkSender {
     return !queue.isEmpty() && queue.stream().anyMatch(frame -> which.test(frame.head));
   }
 
-  /** See {@link SendWindow#isFast}. */
+  /** See {@link LinkSpeed}. */
   public boolean isLinkFast() {
-    return window.isFast();
+    return window.speed.isFast();
   }
 
   /** The memory that queued frames occupy. */

@@ -48,15 +48,10 @@ final class SendWindow {
    */
   private static final int REBASE_ROUND_TRIPS = 40;
 
-  /** The time to send one byte at about 140 MB/s, which a link of 1 Gbit/s cannot reach. */
-  private static final long FAST_NANOS_PER_BYTE = 7;
-
-  /** A link stays fast for this many probes, because a busy receiver also delays its echoes. */
-  private static final int FAST_PROBES = 32;
-
-  /** {@code burstBytes} were sent at the same time as the probe, so they took at most as long. */
   private record Probe(
       long sentBytes, long inTransitBytes, long burstBytes, long sentNanos, boolean measuresBase) {}
+
+  final LinkSpeed speed;
 
   private final Runnable sendProbe;
   private final ArrayDeque<Probe> probes = new ArrayDeque<>();
@@ -74,22 +69,15 @@ final class SendWindow {
 
   private long baseNanos = MAX_BASE_NANOS;
   private long rebaseNanos;
-  private long burstBytes;
-  private long burstNanos;
-  private int fastProbesLeft;
 
   SendWindow(Runnable sendProbe, long nowNanos) {
     this.sendProbe = sendProbe;
+    this.speed = new LinkSpeed(nowNanos);
     this.rebaseNanos = nowNanos;
   }
 
   long bytes() {
     return bytes;
-  }
-
-  /** Whether the link has recently carried data so fast that CPU time matters more than bytes. */
-  boolean isFast() {
-    return fastProbesLeft > 0;
   }
 
   /** The maximum size of one frame, and about the maximum distance between two probes. */
@@ -119,8 +107,7 @@ final class SendWindow {
 
   void sent(int frameBytes, long nowNanos) {
     sentBytes += frameBytes;
-    burstBytes = (nowNanos == burstNanos ? burstBytes : 0) + frameBytes;
-    burstNanos = nowNanos;
+    speed.sent(frameBytes, nowNanos);
     if (sentBytes - probedBytes + frameBytes > stepBytes()) {
       probe(nowNanos, false);
     }
@@ -132,7 +119,7 @@ final class SendWindow {
         new Probe(
             sentBytes,
             sentBytes - acknowledgedBytes,
-            measuresBase ? 0 : burstBytes,
+            speed.takeBurst(nowNanos),
             nowNanos,
             measuresBase));
     sendProbe.run();
@@ -146,10 +133,7 @@ final class SendWindow {
     acknowledgedBytes = probe.sentBytes;
     long roundTripNanos = Math.max(1, nowNanos - probe.sentNanos);
     baseNanos = Math.min(probe.measuresBase ? MAX_BASE_NANOS : baseNanos, roundTripNanos);
-    fastProbesLeft =
-        roundTripNanos <= probe.burstBytes * FAST_NANOS_PER_BYTE
-            ? FAST_PROBES
-            : Math.max(0, fastProbesLeft - 1);
+    speed.echoed(probe.burstBytes, probe.sentNanos, nowNanos);
     if (probe.measuresBase) {
       rebaseNanos = nowNanos + Math.max(REBASE_NANOS, REBASE_ROUND_TRIPS * baseNanos);
       return;
