@@ -2,7 +2,6 @@ package io.raftlog;
 
 import static org.awaitility.Awaitility.await;
 
-import io.raftlog.internal.remote.proto.Bulk;
 import io.raftlog.internal.remote.proto.Hello;
 import io.raftlog.internal.remote.proto.Reply;
 import io.raftlog.internal.remote.proto.Request;
@@ -19,10 +18,6 @@ final class RawClient implements ClientChannel.Receiver, AutoCloseable {
   static final int LOG = 1;
 
   final Map<Long, Reply> replies = new ConcurrentHashMap<>();
-
-  /** Whether the client acknowledges bulk data. Otherwise it gets at most one send window. */
-  volatile boolean echoesProbes;
-
   private final BulkReceiver bulk = new BulkReceiver();
   private final ClientDialer dialer;
   private final ClientChannel channel;
@@ -85,8 +80,6 @@ final class RawClient implements ClientChannel.Receiver, AutoCloseable {
       if (whole != null) {
         onFrame(whole);
       }
-    } else if (reply.getBulk().hasProbe() && echoesProbes) {
-      send(Request.newBuilder().setBulk(Bulk.newBuilder().setEcho(true)).build().toByteArray());
     } else if (!reply.hasBulk()) {
       replies.put(reply.getId(), reply);
     }

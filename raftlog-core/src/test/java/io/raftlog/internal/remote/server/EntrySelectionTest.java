@@ -11,7 +11,9 @@ import io.raftlog.internal.format.entry.EntryKind;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.remote.proto.Read;
 import io.raftlog.internal.remote.proto.Records;
+import io.raftlog.internal.remote.wire.Messages;
 import io.raftlog.internal.remote.wire.WholeEntries;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.support.SliceFilter;
@@ -112,6 +114,17 @@ class EntrySelectionTest {
   void shouldLetAClientSelectOnlyWithAQuarterOfTheSlicesAndAFastLink(
       double share, boolean isLinkFast, boolean isPossible) {
     assertThat(new EntrySelection(1, 1, 1, share, isLinkFast).isPossible()).isEqualTo(isPossible);
+  }
+
+  @Test
+  void shouldSendOtherSlicesOnlyToAClientThatSelectsItsOwn() {
+    Read.Builder half = Messages.read(0, new SliceFilter(2, Map.of(0, 0L)));
+    Read.Builder key = Messages.read(0, SliceFilter.ofKey(1)).setSelectsSlices(true);
+
+    assertThat(EntrySelection.shareOf(Messages.read(0, null).build())).isEqualTo(1);
+    assertThat(EntrySelection.shareOf(half.build())).isZero();
+    assertThat(EntrySelection.shareOf(half.setSelectsSlices(true).build())).isEqualTo(0.5);
+    assertThat(EntrySelection.shareOf(key.build())).isZero();
   }
 
   @Test
