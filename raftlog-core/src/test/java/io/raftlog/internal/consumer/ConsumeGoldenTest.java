@@ -82,6 +82,18 @@ class ConsumeGoldenTest {
   }
 
   @Test
+  void shouldListOnlyTheConsumersOfClientsInAMembersExtension() {
+    ByteBuffer golden = ByteBuffer.wrap(GoldenBytes.read("note/consumers"));
+    ConsumerHeartbeat own = ConsumerHeartbeat.decode(new NodeId("n1"), golden.duplicate());
+    List<ConsumerHeartbeat.Entry> ofClient =
+        List.of(own.consumers().get(0).of(new NodeId("c7"), 3));
+    ConsumerHeartbeat forwarded = new ConsumerHeartbeat(1, 2, own.echo(), ofClient, List.of());
+
+    assertThat(own.encodeAsMember()).isEqualTo(golden);
+    assertThat(forwarded.encodeAsMember()).isEqualTo(forwarded.encode());
+  }
+
+  @Test
   void shouldKeepTheSliceOfAKeyAndTheNameOfASlice() {
     // The check value of CRC-32C is 0xE3069283, which is mixed to 0xF0071C4A.
     assertThat(Slicing.sliceOf(ByteBuffer.wrap("123456789".getBytes(UTF_8)), 0, 250)).isEqualTo(84);

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The message in which a node reports its consumers to another node, and in which a leader sends
@@ -171,8 +172,19 @@ public record ConsumerHeartbeat(
   /** The slices that the leader of a term has assigned to a consumer. */
   public record SliceAssignment(long consumer, long term, BitSet slices) {}
 
+  /** Encodes every consumer's details, because the extension must list a client's consumers. */
   public ByteBuffer encode() {
-    byte[] extension = encodeExtension();
+    return encodeWith(encodeExtension(entry -> true));
+  }
+
+  /** Like {@link #encode}, but omits the empty details of the sending member's own consumers. */
+  public ByteBuffer encodeAsMember() {
+    return encodeWith(
+        encodeExtension(
+            entry -> entry.attachment() != 0 || !entry.details().equals(ConsumerDetails.NONE)));
+  }
+
+  private ByteBuffer encodeWith(byte[] extension) {
     boolean hasLastFlag = isLast || extension.length > 0;
     return ByteBuffer.wrap(
         Fields.encode(
@@ -203,10 +215,12 @@ public record ConsumerHeartbeat(
             }));
   }
 
-  private byte[] encodeExtension() {
+  private byte[] encodeExtension(Predicate<Entry> isListed) {
     Map<Long, ConsumerDetails> byId = new TreeMap<>();
     for (Entry entry : consumers) {
-      byId.put(entry.member().id(), entry.details());
+      if (isListed.test(entry)) {
+        byId.put(entry.member().id(), entry.details());
+      }
     }
     return ConsumerDetails.encode(byId);
   }

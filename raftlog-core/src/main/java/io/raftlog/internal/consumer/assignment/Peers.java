@@ -277,7 +277,8 @@ public final class Peers {
       List<ConsumerHeartbeat.Entry> own,
       List<ConsumerHeartbeat.SliceAssignment> assignments,
       long nowNanos) {
-    ports.send(
-        peer, new ConsumerHeartbeat(session, nowNanos, echo, own, assignments, isClosed).encode());
+    ConsumerHeartbeat heartbeat =
+        new ConsumerHeartbeat(session, nowNanos, echo, own, assignments, isClosed);
+    ports.send(peer, ports.isClient() ? heartbeat.encode() : heartbeat.encodeAsMember());
   }
 }
