@@ -116,6 +116,12 @@ class ProducerContractTest {
   }
 
   @Test
+  void shouldReserveTheProducerOfConditionalAppendsWithoutAKeyIndex() {
+    assertThatThrownBy(() -> get(cluster.log("n1").producer("raftlog-events")))
+        .hasStackTraceContaining("is reserved for conditional appends");
+  }
+
+  @Test
   void shouldFlushAppendsWhoseCallersHaveGivenUp() {
     // given: nothing can be committed
     Producer producer = get(cluster.log("n1").producer("p"));

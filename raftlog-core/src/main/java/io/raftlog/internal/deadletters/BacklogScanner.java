@@ -139,11 +139,11 @@ public final class BacklogScanner {
   }
 
   /**
-   * Determines whether this is a dead-letter log, so that ordinary logs are not scanned. A
-   * dead-letter log is recognized by its producers or, since producer ids expire, by its first or
-   * last record. A consumer takes ownership of an internal subscription on this log before it
-   * writes a dead-letter record, so the check needs to be repeated only after some subscription's
-   * owner has changed.
+   * Determines whether this is a dead-letter log, so that ordinary logs are not scanned. The leader
+   * marks such a log. One that release be8fe89e has written has no marker, and is recognized by its
+   * producers or, since producer ids expire, by its first or last record. A consumer takes
+   * ownership of an internal subscription on this log before it writes a dead-letter record, so the
+   * check needs to be repeated only after some subscription's owner has changed.
    */
   private CompletableFuture<Void> detectDeadLetters(long end, Executor executor) {
     Owners owners = owners();
@@ -152,7 +152,10 @@ public final class BacklogScanner {
     }
     return producers()
         .thenApplyAsync(
-            ids -> ids.stream().map(Object::toString).anyMatch(Name.WRITER::matches), executor)
+            ids ->
+                owners.table().hasDeadLetters()
+                    || ids.stream().map(Object::toString).anyMatch(Name.WRITER::matches),
+            executor)
         .thenCompose(found -> found ? completedFuture(true) : isDeadLetter(log.startOffset()))
         .thenCompose(found -> found ? completedFuture(true) : isDeadLetter(end - 1))
         .thenAccept(

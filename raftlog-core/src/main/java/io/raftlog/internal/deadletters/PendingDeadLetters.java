@@ -121,6 +121,7 @@ public record PendingDeadLetters(
   @Override
   public boolean isEssential(Trim trim) {
     return backlog.isDeadLetterLog()
+        || trim.positions().hasDeadLetters()
         || trim.tables().producers().ids().stream().map(Object::toString).anyMatch(WRITER::matches);
   }
 

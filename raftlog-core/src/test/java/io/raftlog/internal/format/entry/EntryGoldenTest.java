@@ -46,6 +46,16 @@ class EntryGoldenTest {
   }
 
   @Test
+  void shouldWriteTheGoldenBytesOfTheDeadLetterMarker() {
+    ByteBuffer entry =
+        SampleEntries.controlRuns(
+            List.of(new ControlRun.Claim(SubscriptionId.DEAD_LETTERS, 0, 1, Long.MAX_VALUE)));
+
+    GoldenBytes.assertGolden(
+        "entry/records_dead_letters", SampleEntries.bytes(entry), WHEN_CHANGED);
+  }
+
+  @Test
   void shouldWriteAndReadTheGoldenBytesOfAPrecedence() {
     ByteBuffer entry = SampleEntries.controlRuns(List.of(new ControlRun.Precedence()));
 
