@@ -34,8 +34,9 @@ class StateAlertsTest extends Scenario {
     remote.submit(COMMAND).join();
     Runnable submit =
         () ->
-            CompletableFuture.allOf(sum.submit(EMPTY_COMMAND), remote.submit(EMPTY_COMMAND))
-                .exceptionally(failure -> null)
+            CompletableFuture.allOf(
+                    sum.submit(EMPTY_COMMAND).exceptionally(failure -> null),
+                    remote.submit(EMPTY_COMMAND).exceptionally(failure -> null))
                 .join();
     submit.run();
     recordWork(LONG, total(3, "state_stopped"), submit, total(3, "state_stopped"));
