@@ -5,7 +5,10 @@ import static io.raftlog.TrimmedCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.format.entry.RunKind;
+import io.raftlog.internal.handles.NodeLog;
+import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.shared.NodeInternals;
 import java.time.Duration;
 import java.util.List;
@@ -208,9 +211,11 @@ class RetentionRulesContractTest {
     return Message.ofText("opened").withTextKey("key").withTextHeader("raftlog-decision", "0 1");
   }
 
-  /** Stores a decision as release be8fe89e does. Only a member without a key index allows this. */
+  /** Stores a decision as release be8fe89e does. */
   private static void appendUnmarkedDecision(RaftLog log) {
-    get(log.append(ProducerId.EVENTS.toString(), 0, decision()));
+    var appends = ((ReplicaBackend) ((NodeLog) log).backend()).replica().appends();
+    get(appends.attempt(RunKind.CONDITIONAL, 0, RecordBodies.ofMessages(List.of(decision()))));
+    until(() -> log.status().endOffset() == 1);
   }
 
   private static long append(RaftLog log) {
