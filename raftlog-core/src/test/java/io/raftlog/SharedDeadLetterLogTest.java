@@ -10,12 +10,14 @@ import io.raftlog.memory.MemoryStorage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts a dead-letter log that also has other records, after it has forgotten its writer. */
+@Tag("slow")
 @Timeout(60)
 class SharedDeadLetterLogTest {
   private static final String BOOKMARK = "replay/orders/billing";
