@@ -1,6 +1,7 @@
 package io.raftlog.threads;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -9,6 +10,8 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.pastalab.fray.core.ThreadContext;
+import org.pastalab.fray.core.concurrency.operations.LockLockOperation;
+import org.pastalab.fray.core.concurrency.operations.ThreadResumeOperation;
 import org.pastalab.fray.core.randomness.ControlledRandom;
 import org.pastalab.fray.core.randomness.Randomness;
 import org.pastalab.fray.core.scheduler.Scheduler;
@@ -45,6 +48,9 @@ final class HoldingScheduler extends Scheduler {
   /** The step at which each hold ends, by the index of the thread. */
   private final Map<Integer, Long> heldUntil = new HashMap<>();
 
+  /** The indexes of the threads whose last step tried to acquire a lock. */
+  private final BitSet locking = new BitSet();
+
   private @Nullable ThreadContext current;
   private long steps;
 
@@ -64,6 +70,33 @@ final class HoldingScheduler extends Scheduler {
   @Override
   public ThreadContext scheduleNextOperation(
       List<ThreadContext> runnable, Collection<ThreadContext> all) {
+    ThreadContext next = timedOutOnLock(runnable);
+    if (next == null) {
+      next = choose(runnable);
+    }
+    if (!(next.getPendingOperation() instanceof ThreadResumeOperation)) {
+      locking.set(next.getIndex(), next.getPendingOperation() instanceof LockLockOperation);
+    }
+    return next;
+  }
+
+  /**
+   * Returns a thread whose timed {@code tryLock} has just timed out, or null. That thread must run
+   * before the lock's holder. Fray ends the wait with a real {@code tryLock}, and does not notice
+   * if that call acquires the lock. The next thread that needs the lock would hang the JVM.
+   */
+  private @Nullable ThreadContext timedOutOnLock(List<ThreadContext> runnable) {
+    for (ThreadContext thread : runnable) {
+      if (locking.get(thread.getIndex())
+          && thread.getPendingOperation() instanceof ThreadResumeOperation resume
+          && !resume.getNoTimeout()) {
+        return thread;
+      }
+    }
+    return null;
+  }
+
+  private ThreadContext choose(List<ThreadContext> runnable) {
     if (runnable.size() == 1) {
       // Fray also offers a single thread while it loads or links a class. These steps must not use
       // random numbers, or a schedule would depend on what the JVM has run before.

@@ -127,6 +127,13 @@ public final class PlantedRaces {
               "budget = joined;\n    return !isReleased;",
               "boolean wasReleased = isReleased; budget = joined; return !wasReleased;"),
           race(
+              "bargingThreadsExcludeEachOther",
+              "a barging thread stops waiting after one attempt",
+              "two threads run under one lock",
+              "support/BargingLock.java",
+              "while (!isLocked)",
+              "if (!isLocked)"),
+          race(
               "cacheFindsEntryDuringEviction",
               "the cache clears its slots before it publishes their eviction",
               "a reader misses an entry that is still cached",

@@ -6,8 +6,10 @@ import static io.raftlog.threads.Race.resultOf;
 import io.raftlog.NodeId;
 import io.raftlog.internal.replica.memory.ReadBudget;
 import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.shared.NonBlockingThread;
 import io.raftlog.internal.shared.ThreadSet;
 import io.raftlog.internal.support.AppendGate;
+import io.raftlog.internal.support.BargingLock;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.TaskTimer;
 import io.raftlog.internal.support.threads.CallbackQueue;
@@ -77,6 +79,31 @@ public final class ClassRaces {
 
     check(List.copyOf(sent).equals(List.of(1, 2, 3)), "the log received %s", sent);
     check(gate.isOpen(), "the gate stayed closed");
+  }
+
+  /** A {@link BargingLock} has one holder, even if waits time out just as the holder unlocks. */
+  @Schedules(300)
+  public static void bargingThreadsExcludeEachOther() throws Exception {
+    BargingLock lock = new BargingLock();
+    AtomicInteger holders = new AtomicInteger();
+    Race.Action hold =
+        () -> {
+          lock.lock();
+          try {
+            check(holders.incrementAndGet() == 1, "the lock has two holders");
+            Thread.sleep(1);
+            holders.decrementAndGet();
+          } finally {
+            lock.unlock();
+          }
+        };
+    Race.Action barge =
+        () -> {
+          NonBlockingThread.lend();
+          hold.run();
+        };
+
+    Race.together(hold, barge, hold, barge);
   }
 
   /** A {@link ReadLease} that is released while it asks for memory resumes once, and holds none. */
