@@ -54,7 +54,7 @@ public final class MachineWorkload implements AutoCloseable {
     random = world.newRandom();
     settings = MachineSettings.draw(random, cluster.nodes());
     log = new Transcript(cluster.committed(LOG), world.counters);
-    observations = new Observations(log, settings);
+    observations = new Observations(log, settings, world.counters);
     hosts = new Hosts(world, cluster, log, settings);
     clients = new MachineClients(world, log, observations);
     operator = new Operator(world, cluster.nodes(), log, observations, hosts, clients);

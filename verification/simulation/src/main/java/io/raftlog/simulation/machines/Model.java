@@ -32,6 +32,8 @@ final class Model {
     }
   }
 
+  private record Result(Command command, Object outcome) {}
+
   final Counters counters = new Counters();
   final HashChain state = new HashChain(HashChain.Release.COMPLETE, 0, new HashChain.Listener() {});
 
@@ -42,6 +44,9 @@ final class Model {
 
   /** Each command's {@link Answer} or {@link Refusal}, by its offset. */
   private final Map<Long, Object> outcomes = new HashMap<>();
+
+  /** For each result of a request, the largest number of records after which it is still kept. */
+  private final Map<Result, Long> keptUntil = new HashMap<>();
 
   /** For each state's hash, the largest number of records that lead to it. */
   private final Map<Long, Long> reaches = new HashMap<>(Map.of(0L, 0L));
@@ -79,6 +84,9 @@ final class Model {
           command.request() == 0 ? apply(line.record()) : applyOnce(line, command));
     }
     reaches.put(state.hash(), line.record().offset() + 1);
+    for (Kept request : kept) {
+      keptUntil.put(new Result(request.command(), request.outcome()), line.record().offset() + 1);
+    }
   }
 
   private Object applyOnce(Transcript.Line line, Command command) {
@@ -109,6 +117,13 @@ final class Model {
 
   boolean gives(long offset, Object outcome) {
     return outcome.equals(outcomes.get(offset));
+  }
+
+  /**
+   * Whether a state at or after {@code fromOffset} stores this outcome for the command's request.
+   */
+  boolean keeps(Command command, Object outcome, long fromOffset) {
+    return keptUntil.getOrDefault(new Result(command, outcome), -1L) >= fromOffset;
   }
 
   /**

@@ -3,6 +3,7 @@ package io.raftlog.simulation.machines;
 import io.raftlog.Answer;
 import io.raftlog.RaftLogException;
 import io.raftlog.simulation.checkers.Violation;
+import io.raftlog.simulation.cluster.Counters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,6 +30,9 @@ final class Observations {
     /** The committed end offset at the time of the call. */
     final long fromOffset;
 
+    /** The offset that the host's state machine had reached at the time of the call. */
+    final long appliedOffset;
+
     final long calledNanos;
     long completedNanos;
 
@@ -43,6 +47,7 @@ final class Observations {
       this.command = command;
       this.repeats = repeats;
       this.fromOffset = fromOffset;
+      this.appliedOffset = host.machine.status().nextOffset();
       this.calledNanos = calledNanos;
     }
 
@@ -83,8 +88,10 @@ final class Observations {
 
   private final Transcript log;
   private final MachineSettings settings;
+  private final Counters counters;
 
-  Observations(Transcript log, MachineSettings settings) {
+  Observations(Transcript log, MachineSettings settings, Counters counters) {
+    this.counters = counters;
     this.log = log;
     this.settings = settings;
   }
@@ -179,12 +186,21 @@ final class Observations {
 
   /**
    * Checks a call's outcome against the models, and returns whether it still holds after all skips.
+   * The outcome must be that of the call's own record. A retry may have no record, because a member
+   * can complete it from its request table. That table must then have stored the outcome for the
+   * same id and command during the call.
    */
   private boolean checkOutcome(Submit call, List<Long> offsets, List<Model> models) {
-    Predicate<Model> gives =
+    Predicate<Model> byRecord =
         model ->
             offsets.stream()
                 .anyMatch(offset -> offset >= call.fromOffset && model.gives(offset, call.outcome));
+    boolean hasRecord = models.stream().anyMatch(byRecord);
+    Predicate<Model> gives =
+        hasRecord ? byRecord : model -> model.keeps(call.command, call.outcome, call.appliedOffset);
+    if (!hasRecord) {
+      counters.add("machine.requests.completedWithoutRecord");
+    }
     Violation.unless(
         models.stream().anyMatch(gives),
         "AnswerFollowsFromTheLog",

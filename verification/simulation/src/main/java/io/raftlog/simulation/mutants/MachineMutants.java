@@ -47,6 +47,13 @@ public final class MachineMutants {
                   "known.digest() == digest",
                   "true"),
               Mutant.of(
+                      "a reused request id is completed from the table, without a record",
+                      "a cache of responses did not compare the request",
+                      "machine/RequestTable.java",
+                      "outcomeAmong(matches, digest(Sha256.newDigest(), payload))",
+                      "outcomeAmong(matches, matches.get(0).digest())")
+                  .andIsSlow(),
+              Mutant.of(
                   "the log is trimmed beyond the state's snapshot",
                   "a compaction removed entries that no snapshot had",
                   "replica/trim/TrimProposer.java",
