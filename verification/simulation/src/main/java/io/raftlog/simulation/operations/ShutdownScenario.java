@@ -8,6 +8,7 @@ import io.raftlog.simulation.cluster.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -71,20 +72,36 @@ public final class ShutdownScenario {
       Server victim = healthy.remove(random.nextInt(healthy.size()));
       world.counters.add("fault.outages");
       if (random.chance(0.3) && replicaOn(victim).status().role() == LogStatus.Role.FOLLOWER) {
-        script.note("starve", victim.id);
-        site.starved.add(victim.id);
+        starve(victim, healthy.get(0));
       } else if (random.chance(0.3)) {
         script.note("partition", victim.id);
         site.network.isolate(victim.id);
       } else {
-        script.note("crash", victim.id);
-        victim.crash(LIMIT.toNanos());
+        crash(victim);
       }
       appendOn(healthy.get(0));
     }
     script.sleep(SETTLE_NANOS);
     awaitReady(healthy);
     return healthy;
+  }
+
+  /**
+   * Makes a follower fall behind. Until it lacks an entry, a leadership transfer can still elect
+   * it. It then crashes instead, because a starved leader would lose all forwarded appends.
+   */
+  private void starve(Server follower, Server other) {
+    script.note("starve", follower.id);
+    site.starved.add(follower.id);
+    script.end(script.begin("append", () -> List.of(other), agent -> append(other)));
+    if (replicaOn(follower).status().role() == LogStatus.Role.LEADER) {
+      crash(follower);
+    }
+  }
+
+  private void crash(Server member) {
+    script.note("crash", member.id);
+    member.crash(LIMIT.toNanos());
   }
 
   /** Closes some of the healthy members, but not all. */
@@ -178,10 +195,11 @@ public final class ShutdownScenario {
   }
 
   private void appendOn(Server member) {
-    script.insist(
-        "append",
-        () -> List.of(member),
-        agent -> application.append(member.process().orElseThrow(), replicaOn(member)));
+    script.insist("append", () -> List.of(member), agent -> append(member));
+  }
+
+  private CompletableFuture<?> append(Server member) {
+    return application.append(member.process().orElseThrow(), replicaOn(member));
   }
 
   private static Replica replicaOn(Server member) {

@@ -86,7 +86,7 @@ final class Site {
   /** Whether every delivery gets a real thread, so that its handler can block. */
   boolean handlersMayBlock;
 
-  /** The servers that receive heartbeats, but no entries. */
+  /** The servers that receive heartbeats, but neither entries nor forwarded appends. */
   final Set<NodeId> starved = new HashSet<>();
 
   /** The servers whose frames are all lost, although their transports report no problem. */
