@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>An {@code OffsetDateTime} keeps its offset, and a {@code ZonedDateTime} keeps its zone.
  *       Both are written as text.
  *   <li>A final field with a getter is restored, even if it has an initializer.
+ *   <li>An absent field keeps its initial value, even if Jackson 3 prefers an unannotated
+ *       constructor with arguments to the one without.
  *   <li>The elements of an appended list or map, and the content of a generic class, have their
  *       {@code JsonTypeInfo} type ids.
  * </ul>
