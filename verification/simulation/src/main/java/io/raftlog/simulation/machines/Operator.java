@@ -177,6 +177,7 @@ final class Operator {
           then.accept(offset);
         },
         thrown -> {
+          log.refresh(); // the first trim may have been committed in this step
           if (!(thrown instanceof IllegalArgumentException) || log.startOffset() == 0) {
             Host.checkDocumented("rebuild", thrown);
           }
