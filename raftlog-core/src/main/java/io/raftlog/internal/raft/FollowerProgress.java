@@ -305,6 +305,11 @@ final class FollowerProgress {
     mode = Mode.SNAPSHOT;
   }
 
+  /** Call this after a rejection, before the requests in flight are forgotten. */
+  void shrinkWindow(CoreConfig config) {
+    window.shrink(config);
+  }
+
   boolean hasWindow(CoreConfig config) {
     return window.hasCapacity(config);
   }

@@ -8,6 +8,10 @@ import java.util.ArrayDeque;
  * The pipelined requests that a follower has not acknowledged, in {@link
  * FollowerProgress.Mode#REPLICATE} and {@link FollowerProgress.Mode#STREAM}. Owned by the loop
  * thread.
+ *
+ * <p>A follower rejects every request that arrives after a lost or overtaken one. On a slow link,
+ * resending a full window each time could keep the follower from ever catching up. A rejection
+ * therefore halves the limit on requests, and each acknowledged request raises it by one.
  */
 final class InFlightWindow {
   private record Request(long lastIndex, int bytes) {}
@@ -15,17 +19,30 @@ final class InFlightWindow {
   private final ArrayDeque<Request> requests = new ArrayDeque<>();
   private long totalBytes;
 
+  /** How far the limit on requests is below the configured limit. */
+  private int reduction;
+
   boolean isEmpty() {
     return requests.isEmpty();
   }
 
   boolean hasCapacity(CoreConfig config) {
-    return requests.size() < config.maxInflightRequests() && totalBytes < config.maxInflightBytes();
+    return requests.size() < requestLimit(config) && totalBytes < config.maxInflightBytes();
   }
 
   boolean isBelowHalf(CoreConfig config) {
-    return requests.size() < config.maxInflightRequests() / 2
-        && totalBytes < config.maxInflightBytes() / 2;
+    return requests.size() < requestLimit(config) / 2 && totalBytes < config.maxInflightBytes() / 2;
+  }
+
+  private int requestLimit(CoreConfig config) {
+    return config.maxInflightRequests() - reduction;
+  }
+
+  /** Halves the limit on requests, unless none was pipelined. The limit stays positive. */
+  void shrink(CoreConfig config) {
+    if (!isEmpty()) {
+      reduction += requestLimit(config) / 2;
+    }
   }
 
   /** The unused bytes of the limit; negative if the last request has exceeded the limit. */
@@ -41,6 +58,7 @@ final class InFlightWindow {
   void acknowledge(long matchIndex) {
     while (!requests.isEmpty() && requests.peek().lastIndex() <= matchIndex) {
       totalBytes -= requests.remove().bytes();
+      reduction = Math.max(0, reduction - 1);
     }
   }
 

@@ -71,11 +71,15 @@ final class LeaderLogic {
   /**
    * Returns the no-op or membership entry that must be proposed next, if any. A leader begins its
    * term with such an entry, because it may commit only entries of its own term by counting
-   * replicas (§5.4.2).
+   * replicas (§5.4.2). Membership changes wait during a transfer, because a target that lacks an
+   * entry would depose this leader and then lose the election.
    */
   Optional<WantedControl> wantedControl() {
     if (leader.firstIndex == 0) {
       return Optional.of(new WantedControl(firstMembership));
+    }
+    if (leader.transferTarget != null) {
+      return Optional.empty();
     }
     return Optional.ofNullable(leader.changes.next()).map(WantedControl::new);
   }
@@ -376,12 +380,13 @@ final class LeaderLogic {
       return;
     }
     long sameTermEnd = state.log.lastIndexUpToTerm(response.conflictTerm());
+    // Look up the term where the logs should match. If a restored member has let a term be used
+    // twice, this leader may have that term only at later indexes.
+    long match = Math.min(sameTermEnd, Math.max(state.log.baseIndex(), response.conflictIndex()));
     boolean hasTerm =
-        response.conflictTerm() > 0 && state.log.termAt(sameTermEnd) == response.conflictTerm();
-    long next =
-        hasTerm
-            ? Math.min(sameTermEnd, response.conflictIndex()) + 1
-            : Math.min(sameTermEnd + 1, response.conflictFirstIndex());
+        response.conflictTerm() > 0 && state.log.termAt(match) == response.conflictTerm();
+    long next = hasTerm ? match + 1 : Math.min(sameTermEnd + 1, response.conflictFirstIndex());
+    p.shrinkWindow(state.config);
     p.probeFrom(Math.max(state.log.baseIndex() + 1, Math.min(next, rejected)));
     p.resendPreviousEntry(state.log.baseIndex());
     if (rejected == state.log.baseIndex()) {

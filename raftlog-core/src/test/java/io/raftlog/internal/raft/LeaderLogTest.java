@@ -314,6 +314,43 @@ final class LeaderLogTest {
   }
 
   @Test
+  @DisplayName("two histories: a term that the leader has only at later indexes does not match")
+  void shouldResendAMatchingEntryWhenTheFollowersTermWasUsedTwice() {
+    LoneCore lone = LoneCore.voter(3, 4, "1 3 3 3 3 4 4");
+    lone.becomeCandidate();
+    lone.receive("n2", new VoteResponse(5, true));
+    lone.sent();
+
+    // n2 has 1 3 3 4.
+    lone.receive("n2", new AppendResponse(5, 1, false, 0, 7, 4, 4, 4, false, false));
+    AppendRequest search = lone.sentTo("n2", AppendRequest.class).get(0);
+    lone.receive("n2", LoneCore.acknowledgement(5, search.requestId(), search.prevIndex()));
+
+    assertThat(indexes(entriesTo(lone, "n2").get(0))).startsWith(3L);
+  }
+
+  @Test
+  @DisplayName("a rejection halves the requests in flight, and each acknowledgement adds one")
+  void shouldPipelineFewerRequestsAfterARejection() {
+    LoneCore lone = replicating();
+    lone.server().append(LARGE);
+    lone.server().append(LARGE);
+    reject(lone, entriesTo(lone, "n2").get(1));
+    acknowledge(lone, "n2", 2);
+    assertThat(entriesTo(lone, "n2")).hasSize(1);
+
+    for (int i = 0; i < 32; i++) {
+      lone.server().append(LARGE);
+    }
+    assertThat(entriesTo(lone, "n2")).hasSize(31);
+
+    acknowledge(lone, "n2", 4);
+    lone.server().append(LARGE);
+    lone.server().append(LARGE);
+    assertThat(entriesTo(lone, "n2")).hasSize(2);
+  }
+
+  @Test
   @DisplayName("stale rejections, of requests before the newest probe, move nothing")
   void shouldIgnoreRejectionOfAnEarlierProbe() {
     LoneCore lone = LoneCore.leader(3, 2, "1 1 1 1 1");

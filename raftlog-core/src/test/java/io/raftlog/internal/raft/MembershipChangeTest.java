@@ -84,6 +84,21 @@ final class MembershipChangeTest {
   }
 
   @Test
+  @DisplayName("§3.10: an entry during a transfer would make the target lose its election")
+  void shouldDelayAChangeUntilATransferHasEnded() {
+    beginWith("n1", "n2", "n3");
+    cluster.network().drop(RaftMessage.Kind.TIMEOUT_NOW);
+    long lastIndex = n1.core().nextIndex() - 1;
+
+    n1.transferLeadership();
+    plan("n1", "n2", "n3", "n4");
+    cluster.run(490);
+
+    assertThat(n1.core().nextIndex() - 1).isEqualTo(lastIndex);
+    runUntilN1Has(Membership::isJoint);
+  }
+
+  @Test
   void shouldStepDownAndNotCampaignWhenHandoverIsLost() {
     beginWith("n1", "n2", "n3");
     cluster.network().drop(RaftMessage.Kind.TIMEOUT_NOW);

@@ -20,7 +20,8 @@ import io.raftlog.internal.raft.TwoHistoriesException;
  *       follower's history has the later timestamps.
  *   <li>Before it stops, a follower can store entries of the other history, including a trim that
  *       deletes its own records. This can happen if its log ends exactly where the leader's
- *       retained log begins, or where the leader's log ended at its election.
+ *       retained log begins, or where the leader's log ended at its election. It can also happen if
+ *       the entry that the leader resends replaces an uncommitted entry of another term.
  *   <li>A difference can be missed if both histories have identical timestamps, as with unset
  *       clocks, or if it precedes an upgrade, an import or the installation of a leader's
  *       checkpoint.
