@@ -119,6 +119,7 @@ public final class MachineWorkload implements AutoCloseable {
     drills.runOne();
     waitForRest();
     hosts.callable().forEach(this::waitForAnAnswer);
+    alignWallClocks(); // records that were committed after the healing may have later timestamps
     waitFor("TimersFire", () -> model().state.wakeAt() == StateMachine.NEVER);
     waitForDueSnapshot();
     if (world.settings.trims().retention().equals(TIGHT)) {

@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * The partial faults under which consumer groups must make progress. Each scenario keeps its fault
@@ -589,7 +590,10 @@ public final class ProgressScenarios {
     site.network.cut(owner.id(), deaf.id());
     site.network.cut(deaf.id(), owner.id());
     script.sleep(random.between(Site.SECOND, 5 * Site.SECOND));
-    lead(deaf);
+    do {
+      // If the owner has been elected meanwhile, it cannot transfer its leadership across the cut.
+      transfer(from -> from == owner ? leader : deaf);
+    } while (log(deaf).status().role() != LogStatus.Role.LEADER);
     endPartitionLater();
   }
 
@@ -618,11 +622,18 @@ public final class ProgressScenarios {
   }
 
   private void lead(NodeProcess next) {
+    transfer(from -> next);
+  }
+
+  private void transfer(UnaryOperator<NodeProcess> successorOf) {
     Predicate<NodeProcess> leads = each -> log(each).status().role() == LogStatus.Role.LEADER;
     script.insist(
         "transfer the leadership",
         () -> site.where(server -> server.process().filter(leads).isPresent()),
-        agent -> log(any(leads)).transferLeadership(next.id().value()));
+        agent -> {
+          NodeProcess from = any(leads);
+          return log(from).transferLeadership(successorOf.apply(from).id().value());
+        });
   }
 
   private NodeProcess ownerOfSpecialSlice() {
