@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,6 +58,26 @@ class CloseWaitsForMajorityTest {
     cluster.start("c");
     get(closed);
     get(closedAgain);
+  }
+
+  @Test
+  void shouldWaitDuringALongElectionThatNeedsItsVote() {
+    // given: a and b restart without c, and delay their candidacies for minutes
+    cluster.bootstrap("a", "b", "c");
+    get(CompletableFuture.allOf(beginClose("a"), beginClose("b"), beginClose("c")));
+    List.of("a", "b", "c").forEach(cluster::stop);
+    cluster.options = LogOptions.builder().electionTimeout(Duration.ofMinutes(1)).build();
+    cluster.reluctant = Set.of("a", "b");
+    cluster.start("a");
+    cluster.start("b");
+    soon(() -> cluster.status("a").members().stream().filter(MemberStatus::connected).count() == 2);
+
+    // when
+    CompletableFuture<Void> closed = beginClose("a");
+
+    // then
+    awaitProblem("b", "it waits for [c]");
+    assertThat(closed).isNotDone();
   }
 
   @Test

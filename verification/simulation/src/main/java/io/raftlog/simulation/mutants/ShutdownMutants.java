@@ -32,8 +32,8 @@ public final class ShutdownMutants {
                   "an unready voter counts as stopping",
                   "a slow snapshot on another member ends the wait",
                   TURN,
-                  "&& !anyVoterReports(MemberHealth.NOT_READY, reports)",
-                  ""),
+                  "? !anyVoterReports(MemberHealth.NOT_READY, reports)",
+                  "? true"),
               Mutant.of(
                   "a waiting member keeps its claim",
                   "two closing members block each other until the limit",
