@@ -285,12 +285,16 @@ final class GroupConsumer implements ConsumerFeed, ConsumerInternals, SliceOwner
         });
   }
 
-  /** Applies a leader's assignment, whose lease counts from the given time. */
+  /**
+   * Applies a leader's assignment, whose lease counts from the given time. A consumer that wants no
+   * slices ignores an assignment of slices. The leader sent it before it learned of that state, and
+   * may have given the slices to another consumer since.
+   */
   void applyAssignment(ConsumerHeartbeat.SliceAssignment next, long sinceNanos) {
     tasks.execute(
         () -> {
           restsAt = null;
-          if (assignment.accepts(next)) {
+          if (assignment.accepts(next) && (wantsSlices || next.slices().isEmpty())) {
             if (assigned().isEmpty()) {
               // The consumer had no valid assignment, for example because its lease expired while
               // the process was paused. Release the slices, since others may have owned them

@@ -20,14 +20,7 @@ class GroupConsumerTest {
   /** Heartbeats identify a log by name, so the leader of a deleted namesake may also respond. */
   @Test
   void shouldFollowItsLeaderAfterAnAssignmentFromADeletedLogWithAHigherTerm() {
-    try (RaftLogNode node =
-        RaftLogNode.builder("n1")
-            .cluster("test")
-            .member("n1", "in-memory")
-            .transport(new MemoryNetwork().transport())
-            .storage(new MemoryStorage())
-            .log("orders")
-            .start()) {
+    try (RaftLogNode node = start()) {
       // given
       RaftLog log = node.log("orders");
       ConsumeOptions options = ConsumeOptions.DEFAULT.withLease(Duration.ofMillis(500));
@@ -43,5 +36,41 @@ class GroupConsumerTest {
       // then
       await().until(() -> consumer.status().handled() > 0);
     }
+  }
+
+  /** The leader may already have given those slices to another consumer. */
+  @Test
+  void shouldIgnoreAssignedSlicesWhileItWantsNone() {
+    try (RaftLogNode node = start()) {
+      // given: the consumer wants no slices, because its dead-letter log is missing
+      ConsumeOptions options =
+          ConsumeOptions.DEFAULT
+              .withSlices(2)
+              .withDeadLetters("failed")
+              .withLease(Duration.ofMinutes(5));
+      GroupConsumer consumer =
+          (GroupConsumer) node.log("orders").consume("g", options, record -> {});
+      await().until(() -> consumer.status().problem().contains("dead letter log"));
+
+      // when: an assignment arrives whose term would keep the leader from replacing it
+      BitSet first = new BitSet();
+      first.set(0);
+      consumer.applyAssignment(
+          new ConsumerHeartbeat.SliceAssignment(consumer.id(), 99, first), System.nanoTime());
+      node.createLog("failed").join();
+
+      // then
+      await().until(() -> consumer.status().slices().size() == 2);
+    }
+  }
+
+  private static RaftLogNode start() {
+    return RaftLogNode.builder("n1")
+        .cluster("test")
+        .member("n1", "in-memory")
+        .transport(new MemoryNetwork().transport())
+        .storage(new MemoryStorage())
+        .log("orders")
+        .start();
   }
 }
