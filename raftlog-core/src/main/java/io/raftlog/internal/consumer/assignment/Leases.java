@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  *       counts too, so an orderly handover does not wait.
  * </ol>
  *
+ * <p>Rule 3 covers only the current members. A node that was removed within the last lease period
+ * may still be handling a slice that a new leader assigns. Its commits are fenced.
+ *
  * <p>For a sleeping log, the heartbeats between nodes confirm the leader without waking the log.
  * Each leader balances only the groups of its own logs, so two leaders never undo each other's
  * decisions.
