@@ -55,6 +55,8 @@ public final class ShutdownScenario {
           // Idle logs sleep only on a node with three or more logs.
           run.site.startMembers(
               members, run.random.chance(0.5) ? List.of(LOG) : List.of(LOG, "payments", "refunds"));
+          // A bootstrap needs every member, and readiness waits for it only for a limited time.
+          run.site.members().forEach(run::awaitBootstrap);
           for (int round = 0; round < ROUNDS; round++) {
             run.closeSome(run.disableMinority());
           }
@@ -192,6 +194,15 @@ public final class ShutdownScenario {
         "MembersBecomeReady",
         () -> "the running members",
         () -> members.stream().allMatch(Server::isReady));
+  }
+
+  private void awaitBootstrap(Server member) {
+    awaitReady(List.of(member));
+    script.await(
+        "LogsBootstrap",
+        () -> "the logs of " + member.id,
+        () ->
+            member.process().orElseThrow().logs.replicas().allMatch(log -> log.status().formed()));
   }
 
   private void appendOn(Server member) {
