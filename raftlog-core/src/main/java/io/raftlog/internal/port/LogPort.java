@@ -12,6 +12,7 @@ import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.replica.port.Probe;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.support.SliceFilter;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -136,4 +137,9 @@ public interface LogPort {
 
   /** The nodes to which this instance must report its consumers of the log. */
   List<NodeId> peers();
+
+  /** The {@link #peers}, and the members that have been removed since {@code sinceNanos}. */
+  default Collection<NodeId> peersSince(long sinceNanos) {
+    return peers();
+  }
 }

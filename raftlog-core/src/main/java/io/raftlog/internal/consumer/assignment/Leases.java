@@ -33,13 +33,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>A leader renews leases only while a majority has recently confirmed its leadership; see
  *       {@link Tenure}.
  *   <li>A new leader does not know the leases of unreachable nodes. Until those leases are certain
- *       to have expired, it assigns a free slice only after it has heard from all nodes, or from
- *       the slice's last owner. The last heartbeat of a member that closed just before the election
- *       counts too, so an orderly handover does not wait.
+ *       to have expired, it assigns a free slice only after it has heard from all nodes, including
+ *       recently removed members, or from the slice's last owner. The last heartbeat of a member
+ *       that closed just before the election counts too, so an orderly handover does not wait.
  * </ol>
- *
- * <p>Rule 3 covers only the current members. A node that was removed within the last lease period
- * may still be handling a slice that a new leader assigns. Its commits are fenced.
  *
  * <p>For a sleeping log, the heartbeats between nodes confirm the leader without waking the log.
  * Each leader balances only the groups of its own logs, so two leaders never undo each other's
@@ -241,7 +238,10 @@ public final class Leases {
     if (round.nowNanos - expiryNanos >= 0) {
       return true;
     }
-    List<NodeId> silent = log.peers().stream().filter(peer -> !hasAnswered(peer, tenure)).toList();
+    List<NodeId> silent =
+        log.peersSince(tenure.electedNanos() - leaseNanos - Timings.REMOVAL_NANOS).stream()
+            .filter(peer -> !hasAnswered(peer, tenure))
+            .toList();
     if (silent.isEmpty()) {
       return true;
     }

@@ -146,6 +146,13 @@ public final class Timings {
   /** A handler call that takes longer is reported, unless the consumer has a handler timeout. */
   public static final long HUNG_NANOS = MINUTES.toNanos(1);
 
+  /**
+   * How long another leader may still renew the leases of a member that this node knows as removed.
+   * That leader may learn of the removal later, and then keeps the member for up to six election
+   * timeouts while the member closes its logs.
+   */
+  public static final long REMOVAL_NANOS = MINUTES.toNanos(1);
+
   /** Replaces {@link #SLOW_NANOS} for a read while records keep arriving over a slow link. */
   public static final long DOWNLOAD_NANOS = MINUTES.toNanos(2);
 
