@@ -274,8 +274,10 @@ class NothingGrowsTest {
         .as("each method that opens something needs an entry in OPENERS")
         .allMatch(name -> OPENERS.containsKey(name) || NOT_REPEATED.contains(name));
 
+    // A log keeps up to 15 ended reads and their closed subscribers until its next sweep. That
+    // varies the count of futures by more than 50, so a leak needs this many steps to stand out.
     assertNothingGrows(
-        20,
+        44,
         ALL_BUT_DATA,
         () -> {
           for (Instance on : instances) {
