@@ -54,6 +54,7 @@ final class ChaosNetwork implements AutoCloseable {
     }
   }
 
+  /** A frame, or a disconnect if {@code frame} is null. */
   private record InTransit(
       long dueNanos, long number, NodeId from, NodeId to, Frame frame, Frame original, int crc)
       implements Comparable<InTransit> {
@@ -68,6 +69,7 @@ final class ChaosNetwork implements AutoCloseable {
   private final Map<NodeId, Endpoint> endpoints = new ConcurrentHashMap<>();
   private final Set<Link> cut = ConcurrentHashMap.newKeySet();
   private final Set<NodeId> isolated = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> closedNodes = ConcurrentHashMap.newKeySet();
   private final PriorityBlockingQueue<InTransit> inTransit = new PriorityBlockingQueue<>();
   private final List<InTransit> held = new ArrayList<>();
   private final AtomicLong numbers = new AtomicLong();
@@ -79,6 +81,7 @@ final class ChaosNetwork implements AutoCloseable {
   private volatile Rule rule = DELIVER_ALL;
   private volatile long maxDelayNanos;
   private volatile boolean closed;
+  private volatile boolean reportsDisconnects;
   private Random random = new Random(1);
 
   ChaosNetwork() {
@@ -133,6 +136,22 @@ final class ChaosNetwork implements AutoCloseable {
     maxDelayNanos = 0;
     rule = DELIVER_ALL;
     slow.values().forEach(link -> link.bytesPerSecond(Long.MAX_VALUE));
+  }
+
+  /**
+   * Reports a disconnect for each node that has closed its transport, or closes it later. Until
+   * this call, a closed node only goes silent.
+   */
+  void reportDisconnects() {
+    reportsDisconnects = true;
+    closedNodes.stream().filter(node -> !endpoints.containsKey(node)).forEach(this::disconnect);
+  }
+
+  private void disconnect(NodeId node) {
+    for (NodeId peer : endpoints.keySet()) {
+      arrive(
+          new InTransit(System.nanoTime(), numbers.incrementAndGet(), node, peer, null, null, 0));
+    }
   }
 
   void isolate(String node) {
@@ -306,11 +325,15 @@ final class ChaosNetwork implements AutoCloseable {
   }
 
   private void deliver(InTransit due) {
-    if (crc(due.original()) != due.crc()) {
+    if (due.frame() != null && crc(due.original()) != due.crc()) {
       broken.set("node " + due.from() + " changed the bytes of a frame after it had sent it");
     }
     Endpoint receiver = endpoints.get(due.to());
     if (receiver == null) {
+      return;
+    }
+    if (due.frame() == null) {
+      receiver.listener().onDisconnected(due.from());
       return;
     }
     try {
@@ -364,8 +387,11 @@ final class ChaosNetwork implements AutoCloseable {
     public void close() {
       Endpoint closing = own;
       own = null;
-      if (closing != null) {
-        endpoints.remove(closing.context().self(), closing);
+      if (closing != null && endpoints.remove(closing.context().self(), closing)) {
+        closedNodes.add(closing.context().self());
+        if (reportsDisconnects) {
+          disconnect(closing.context().self());
+        }
       }
     }
   }

@@ -353,6 +353,8 @@ final class TestCluster implements AutoCloseable {
   public void close() {
     gates.forEach(CountDownLatch::countDown);
     network.heal();
+    // Otherwise the leader would wait two election timeouts for a successor.
+    network.reportDisconnects();
     members.forEach(this::closeClient);
     CompletableFuture<?>[] closing =
         nodes.values().stream()
