@@ -8,11 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.internal.cluster.GossipInbox;
-import io.raftlog.internal.format.entry.RunCursor;
-import io.raftlog.internal.format.entry.RunKind;
 import io.raftlog.internal.format.message.AppendRequest;
 import io.raftlog.internal.format.message.Envelope;
-import io.raftlog.internal.format.message.ForwardRequest;
 import io.raftlog.internal.format.wire.Addressed;
 import io.raftlog.internal.format.wire.NodeHeartbeat;
 import io.raftlog.internal.format.wire.WireCodec;
@@ -27,10 +24,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,9 +43,8 @@ class MemberLevelsTest {
   /** The level in the last append request that was sent to each member. */
   private final Map<NodeId, Integer> announced = new ConcurrentHashMap<>();
 
-  private final Set<RunKind> forwarded = ConcurrentHashMap.newKeySet();
-
   private volatile int levelOfN3 = FeatureLevels.LAST_RELEASE;
+  private volatile int levelOfLeader = FeatureLevels.ASSUMED_BY_LAST_RELEASE;
 
   @AfterEach
   void close() {
@@ -73,17 +67,9 @@ class MemberLevelsTest {
     assertThat(nodes).allMatch(node -> node.usedFeatureLevel("log").orElseThrow() == 13);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 4})
-  void shouldFollowALeaderThatHasNotHeardFromAMember(int assumed) {
-    IDS.forEach(
-        id ->
-            start(
-                id,
-                sent ->
-                    sent.message() instanceof AppendRequest
-                        ? assumed
-                        : FeatureLevels.LAST_RELEASE));
+  @Test
+  void shouldFollowALeaderThatHasNotHeardFromAMember() {
+    startWithASilentMember();
 
     awaitAppends();
 
@@ -91,7 +77,7 @@ class MemberLevelsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 4, 14})
+  @ValueSource(ints = {0, 4, 15})
   void shouldStayUnreadyBesideBuildsBeforeTheLastRelease(int level) {
     RaftLogNode updated = start("n1", Envelope::featureLevel);
     start("n2", sent -> level);
@@ -105,28 +91,23 @@ class MemberLevelsTest {
                     .hasMessageContaining("stop all members"));
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {FeatureLevels.LAST_RELEASE, FeatureLevels.OWN})
-  void shouldForwardTheNewKindOfRequestOnlyToALeaderThatHasItsLevel(int level) {
-    IDS.forEach(id -> start(id, sent -> Math.min(level, sent.featureLevel())));
+  @Test
+  void shouldRewindBesideTheLastReleaseWithoutEndingTheRollback() {
+    start("n1", Envelope::featureLevel);
+    start("n2", sent -> Math.min(FeatureLevels.LAST_RELEASE, sent.featureLevel()));
+    start("n3", sent -> Math.min(FeatureLevels.LAST_RELEASE, sent.featureLevel()));
     awaitAppends();
-    Message order = Message.ofText("tea").withTextKey("shop");
+    RaftLog log = nodes.get(0).log("log");
+    get(log.subscription("mails")).close();
 
-    IntStream.range(0, 30)
-        .mapToObj(i -> nodes.get(i % 3).events("log").appendRequest("r" + i / 2, order))
-        .toList()
-        .forEach(TestCluster::get);
+    get(log.rewind("mails", StartAt.earliest()));
 
-    assertThat(get(nodes.get(0).log("log").endOffset(Consistency.LINEARIZABLE))).isEqualTo(3 + 15);
-    assertThat(forwarded.contains(RunKind.REQUEST)).isEqualTo(level == FeatureLevels.OWN);
-    assertThat(nodes).allMatch(node -> node.usedFeatureLevel("log").orElseThrow() == 13);
+    assertThat(nodes.get(0).usedFeatureLevel("log")).hasValue(16);
   }
 
   @Test
-  void shouldRewindOnlyOnceAllMembersHaveTheNewLevel() {
-    start("n1", Envelope::featureLevel);
-    start("n2", Envelope::featureLevel);
-    start("n3", sent -> Math.min(levelOfN3, sent.featureLevel()));
+  void shouldRewindOnlyOnceTheLeaderHasHeardFromAllMembers() {
+    startWithASilentMember();
     awaitAppends();
     RaftLog log = nodes.get(0).log("log");
     get(log.subscription("mails")).close();
@@ -134,20 +115,18 @@ class MemberLevelsTest {
     TestCluster.failure(log.rewind("mails", StartAt.earliest()), BackpressureException.class);
     assertThat(nodes).allMatch(node -> node.usedFeatureLevel("log").orElseThrow() == 13);
 
-    levelOfN3 = FeatureLevels.OWN;
+    levelOfLeader = FeatureLevels.LAST_RELEASE;
     // The call is rejected until this member has learned the new level from a message.
     await()
         .atMost(SOON)
         .ignoreExceptions()
         .untilAsserted(() -> get(log.rewind("mails", StartAt.earliest())));
-    assertThat(nodes.get(0).usedFeatureLevel("log")).hasValue(FeatureLevels.OWN);
+    assertThat(nodes.get(0).usedFeatureLevel("log")).hasValue(16);
   }
 
   @Test
-  void shouldLetAKeyWaitAloneOnlyWhenAllMembersHaveTheNewLevel() {
-    RaftLogNode node = start("n1", Envelope::featureLevel);
-    start("n2", Envelope::featureLevel);
-    start("n3", sent -> Math.min(levelOfN3, sent.featureLevel()));
+  void shouldLetAKeyWaitAloneOnlyOnceTheLeaderHasHeardFromAllMembers() {
+    RaftLogNode node = startWithASilentMember();
     awaitAppends();
     ConsumerFeed feed =
         node.log("log")
@@ -163,12 +142,31 @@ class MemberLevelsTest {
     assertThat(feed.status().problem()).contains("the whole slice waits", "feature level 16");
     assertThat(node.usedFeatureLevel("log")).hasValue(13);
 
-    levelOfN3 = FeatureLevels.OWN;
+    levelOfLeader = FeatureLevels.LAST_RELEASE;
 
     await()
         .atMost(SOON)
         .until(
             () -> feed.status().handled() == 2 && node.usedFeatureLevel("log").orElseThrow() == 16);
+  }
+
+  /**
+   * Starts members whose leader stamps its messages as the last release does while a member is
+   * silent. Returns n1, which is a follower.
+   */
+  private RaftLogNode startWithASilentMember() {
+    for (String id : IDS) {
+      start(
+          id,
+          sent ->
+              sent.message() instanceof AppendRequest ? levelOfLeader : FeatureLevels.LAST_RELEASE);
+    }
+    nodes.forEach(node -> await().atMost(SOON).until(node::isReady));
+    RaftLog log = nodes.get(0).log("log");
+    if (log.status().role() == LogStatus.Role.LEADER) {
+      get(log.transferLeadership());
+    }
+    return nodes.get(0);
   }
 
   private boolean isAnnounced(int level) {
@@ -223,10 +221,6 @@ class MemberLevelsTest {
           sent.envelope().with(sent.envelope().message(), level.applyAsInt(sent.envelope()));
       if (stamped.message() instanceof AppendRequest) {
         announced.put(to, stamped.featureLevel());
-      } else if (stamped.message() instanceof ForwardRequest) {
-        for (RunCursor run = new RunCursor(frame.body().get(0)); run.nextRun(); ) {
-          forwarded.add(run.kind());
-        }
       }
       transport.send(
           to, new Frame(frame.priority(), codec.encode(sent.logId(), stamped), frame.body()));

@@ -236,8 +236,7 @@ class TableRestoreTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldLeaveAnotherStateMachineReadableByTheLastRelease(boolean hasSnapshot)
-      throws Exception {
+  void shouldGiveNoVersionBasesToAnotherStateMachine(boolean hasSnapshot) throws Exception {
     start();
     Replicated<Counter> counter = nodes.get("n1").replicated(LOG, Counter::new);
     List.of("n2", "n3").forEach(id -> nodes.get(id).replicated(LOG, Counter::new));

@@ -16,12 +16,6 @@ final class OutdatedPeers {
       "a member runs a build of raftlog below feature level %s, which cannot be updated one member at a time; stop all members, then start this version on the same directories"
           .formatted(FeatureLevels.LAST_RELEASE);
 
-  /**
-   * The levels that release be8fe89e assumes for a member that has not reported, without and with a
-   * catalog. Its append requests carry the lowest level of all members, so these prove nothing.
-   */
-  private static final Set<Integer> ASSUMED_LEVELS = Set.of(1, 4);
-
   /** The connected peers that have reported a level of their own that is too low. */
   private final Set<NodeId> outdated = ConcurrentHashMap.newKeySet();
 
@@ -33,7 +27,9 @@ final class OutdatedPeers {
       return false;
     }
     if (envelope.message() instanceof AppendRequest) {
-      return !ASSUMED_LEVELS.contains(level) || outdated.contains(envelope.from());
+      // An append request carries the lowest level of all members, so an assumed level says
+      // nothing about its sender.
+      return level != FeatureLevels.ASSUMED_BY_LAST_RELEASE || outdated.contains(envelope.from());
     }
     outdated.add(envelope.from());
     return true;

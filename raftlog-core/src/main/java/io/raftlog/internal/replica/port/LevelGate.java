@@ -14,11 +14,18 @@ import java.util.stream.Stream;
  * <p>Each message carries its sender's level. An append request instead carries the lowest level of
  * all members, because followers do not hear from each other. The levels are kept only in memory,
  * and a peer that has sent nothing counts as {@link FeatureLevels#LAST_RELEASE}.
+ *
+ * <p>A leader of the last release assumes a lower level for such a peer, and then rejects a whole
+ * batch if one of its runs needs level 16. Under that leader the gate holds back level 16 too, or
+ * one rewind would block all appends of this node.
  */
 public final class LevelGate {
   private final IntSupplier usedLevel;
   private List<NodeId> peers = List.of();
   private volatile List<NodeId> peersBelow = List.of();
+
+  /** Whether the leader accepts only formats below {@link FeatureLevels#LAST_RELEASE}. */
+  private volatile boolean isLeaderBelowLastRelease;
 
   /** Creates the gate of a log whose committed entries need {@code usedLevel}. */
   public LevelGate(IntSupplier usedLevel) {
@@ -37,6 +44,7 @@ public final class LevelGate {
     NodeId from = envelope.from();
     if (envelope.message() instanceof AppendRequest) {
       peersBelow = isBelow ? peers : List.of();
+      isLeaderBelowLastRelease = envelope.featureLevel() < FeatureLevels.LAST_RELEASE;
     } else if (isBelow != isBelow(from) && peers.contains(from)) {
       Stream<NodeId> others = peersBelow.stream().filter(peer -> !peer.equals(from));
       peersBelow = (isBelow ? Stream.concat(others, Stream.of(from)) : others).sorted().toList();
@@ -55,8 +63,11 @@ public final class LevelGate {
 
   /** Adds the feature level to an outgoing message. */
   public Envelope stamp(Envelope envelope) {
-    int level = envelope.message() instanceof AppendRequest ? lowest() : FeatureLevels.OWN;
-    return envelope.with(envelope.message(), level);
+    if (!(envelope.message() instanceof AppendRequest)) {
+      return envelope.with(envelope.message(), FeatureLevels.OWN);
+    }
+    isLeaderBelowLastRelease = false; // This node is the leader now.
+    return envelope.with(envelope.message(), lowest());
   }
 
   /**
@@ -64,8 +75,10 @@ public final class LevelGate {
    * cannot tell which members they are, and returns all its peers.
    */
   public List<NodeId> waitsFor(int level) {
-    return level <= Math.max(FeatureLevels.LAST_RELEASE, usedLevel.getAsInt())
-        ? List.of()
-        : peersBelow;
+    int accepted =
+        isLeaderBelowLastRelease
+            ? FeatureLevels.ASSUMED_BY_LAST_RELEASE
+            : FeatureLevels.LAST_RELEASE;
+    return level <= Math.max(accepted, usedLevel.getAsInt()) ? List.of() : peersBelow;
   }
 }

@@ -147,9 +147,6 @@ class EntryGoldenTest {
     assertThat(run.nextRun()).isTrue();
     assertThat(run.kind()).isEqualTo(RunKind.REQUEST);
     assertThat(run.firstSequence()).as("the checked offset").isEqualTo(300);
-
-    EntryDraft.makeRequestsConditional(golden);
-    assertThat(golden).as("for an older leader").isEqualTo(attempt(RunKind.CONDITIONAL));
   }
 
   private static ByteBuffer attempt(RunKind kind) {

@@ -64,8 +64,8 @@ class CheckpointGoldenTest {
   }
 
   @Test
-  void shouldKeepTheLevelThatTheLastReleaseRejects() {
-    ByteBuffer bytes = version4(16, true);
+  void shouldKeepALevelThatTheLastReleaseRejects() {
+    ByteBuffer bytes = version4(17, true);
 
     assertThat(Checkpoint.decode(bytes).encode()).isEqualTo(bytes);
   }

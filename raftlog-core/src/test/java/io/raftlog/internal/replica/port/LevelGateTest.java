@@ -1,7 +1,9 @@
 package io.raftlog.internal.replica.port;
 
+import static io.raftlog.internal.replica.port.FeatureLevels.ASSUMED_BY_LAST_RELEASE;
 import static io.raftlog.internal.replica.port.FeatureLevels.LAST_RELEASE;
 import static io.raftlog.internal.replica.port.FeatureLevels.OWN;
+import static io.raftlog.internal.replica.port.FeatureLevels.REWINDS;
 import static io.raftlog.internal.replica.port.FeatureLevels.STORED;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -44,6 +46,7 @@ class LevelGateTest {
   @Test
   void shouldNotWaitForALevelOfTheLastReleaseOrALevelInUse() {
     assertThat(gate.waitsFor(STORED)).isEmpty();
+    assertThat(gate.waitsFor(LAST_RELEASE)).isEmpty();
 
     usedLevel = OWN;
 
@@ -70,6 +73,24 @@ class LevelGateTest {
 
     gate.received(envelope(B, APPEND, LAST_RELEASE));
     assertThat(gate.waitsFor(OWN)).containsExactly(B, C);
+  }
+
+  @Test
+  void shouldHoldBackLevel16OnlyWhileTheLeaderAssumesALowerLevel() {
+    gate.received(envelope(B, APPEND, ASSUMED_BY_LAST_RELEASE));
+    assertThat(gate.waitsFor(REWINDS)).containsExactly(B, C);
+    assertThat(gate.waitsFor(STORED)).isEmpty();
+
+    gate.received(envelope(B, APPEND, LAST_RELEASE));
+    assertThat(gate.waitsFor(REWINDS)).isEmpty();
+  }
+
+  @Test
+  void shouldForgetTheAssumedLevelAsTheNextLeader() {
+    gate.received(envelope(B, APPEND, ASSUMED_BY_LAST_RELEASE));
+
+    assertThat(gate.stamp(envelope(B, APPEND, 0)).featureLevel()).isEqualTo(LAST_RELEASE);
+    assertThat(gate.waitsFor(REWINDS)).isEmpty();
   }
 
   @Test
