@@ -7,6 +7,7 @@ import io.raftlog.internal.remote.proto.Reply;
 import io.raftlog.internal.remote.proto.Request;
 import io.raftlog.internal.remote.wire.BulkReceiver;
 import io.raftlog.internal.remote.wire.Messages;
+import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.spi.ClientChannel;
 import io.raftlog.spi.ClientDialer;
 import java.time.Duration;
@@ -18,6 +19,10 @@ final class RawClient implements ClientChannel.Receiver, AutoCloseable {
   static final int LOG = 1;
 
   final Map<Long, Reply> replies = new ConcurrentHashMap<>();
+
+  /** The reply to the {@code Hello}. */
+  final Reply welcome;
+
   private final BulkReceiver bulk = new BulkReceiver();
   private final ClientDialer dialer;
   private final ClientChannel channel;
@@ -26,7 +31,7 @@ final class RawClient implements ClientChannel.Receiver, AutoCloseable {
 
   /** Connects to n1, performs the handshake, and attaches to the log. */
   RawClient(ServedCluster cluster, String token) {
-    this(cluster, Hello.newBuilder().setToken(token).setAcceptsEarlierReuse(true));
+    this(cluster, Hello.newBuilder().setToken(token).setFeatureLevel(FeatureLevels.OWN));
   }
 
   RawClient(ServedCluster cluster, Hello.Builder hello) {
@@ -38,7 +43,7 @@ final class RawClient implements ClientChannel.Receiver, AutoCloseable {
             .setHello(hello.setProtocol(1).setCluster("test").setClient("raw").setAttachment(1))
             .build()
             .toByteArray());
-    awaitReply(0);
+    welcome = awaitReply(0);
     call(Request.newBuilder().setAttach(ServedCluster.LOG));
   }
 

@@ -117,13 +117,12 @@ class EntrySelectionTest {
   }
 
   @Test
-  void shouldSendOtherSlicesOnlyToAClientThatSelectsItsOwn() {
+  void shouldLetTheClientSelectItsSlicesButNotItsKey() {
     Read.Builder half = Messages.read(0, new SliceFilter(2, Map.of(0, 0L)));
-    Read.Builder key = Messages.read(0, SliceFilter.ofKey(1)).setSelectsSlices(true);
+    Read.Builder key = Messages.read(0, SliceFilter.ofKey(1));
 
     assertThat(EntrySelection.shareOf(Messages.read(0, null).build())).isEqualTo(1);
-    assertThat(EntrySelection.shareOf(half.build())).isZero();
-    assertThat(EntrySelection.shareOf(half.setSelectsSlices(true).build())).isEqualTo(0.5);
+    assertThat(EntrySelection.shareOf(half.build())).isEqualTo(0.5);
     assertThat(EntrySelection.shareOf(key.build())).isZero();
   }
 

@@ -11,6 +11,8 @@ import io.raftlog.ReadResult;
 import io.raftlog.internal.events.ConditionalAppend;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.remote.proto.Hello;
+import io.raftlog.internal.remote.proto.Reply;
 import io.raftlog.internal.remote.proto.Request;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,6 +42,17 @@ class ClientProtocolGoldenTest {
       assertThat(released).hasSizeGreaterThan(100);
       assertThat(present).containsAll(released);
     }
+  }
+
+  @Test
+  void shouldKeepTheBytesOfTheLevelsAndFlagsInTheHandshake() {
+    Hello hello = Hello.newBuilder().setFeatureLevel(17).setAcceptsEarlierReuse(true).build();
+    Reply welcome =
+        Reply.newBuilder().setFeatureLevel(17).setWelcome("n1").setAcceptsBulk(true).build();
+
+    assertThat(HexFormat.of().formatHex(hello.toByteArray())).isEqualTo("3011" + "800501");
+    assertThat(HexFormat.of().formatHex(welcome.toByteArray()))
+        .isEqualTo("2811" + "52026e31" + "c80201");
   }
 
   @Test
@@ -106,6 +119,9 @@ class ClientProtocolGoldenTest {
             .map(value -> prefix + value.getName() + " " + value.getNumber());
     Stream<String> nested =
         message.getNestedTypeList().stream().flatMap(inner -> lines(prefix, inner));
-    return Stream.of(fields, constants, nested).flatMap(part -> part);
+    Stream<String> reserved =
+        message.getReservedRangeList().stream()
+            .map(range -> prefix + "reserved " + range.getStart());
+    return Stream.of(fields, constants, reserved, nested).flatMap(part -> part);
   }
 }
