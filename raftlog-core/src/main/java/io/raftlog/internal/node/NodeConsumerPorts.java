@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /** Implements {@link ConsumerPorts} for a node or a client. Any thread may call it. */
 record NodeConsumerPorts(
     NodeId self,
-    boolean isClient,
     InstanceRuntime runtime,
     BiConsumer<NodeId, ByteBuffer> reports,
     Function<String, Optional<NodeLog>> logs,

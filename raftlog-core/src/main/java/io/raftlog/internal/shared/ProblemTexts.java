@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The beginnings of the texts of consumers' problems. Heartbeats and the admin endpoint's JSON have
- * no field for the {@link ProblemKind}, and encode it as this prefix. Other versions of raftlog
- * decode the prefixes too, so they must not change.
+ * The beginnings of the texts of consumers' problems. Release 1d9a06dbd has no field for the {@link
+ * ProblemKind} in heartbeats or in the admin endpoint's JSON. It sends and decodes the kind as one
+ * of these prefixes, so they must not change.
  */
 public final class ProblemTexts {
   public static final String WARNING = "warning: ";
@@ -19,7 +19,6 @@ public final class ProblemTexts {
   public static final String HUNG_BATCH = "batch of offsets ";
   public static final String RETRY_LATER = "retry later";
 
-  /** Begins with {@link #RETRY_LATER}, so that release be8fe89e shows it as a requested wait. */
   public static final String WAITING_KEYS = RETRY_LATER + " for a key";
 
   public static final String UNFIT = "this instance is unfit: ";
@@ -41,7 +40,7 @@ public final class ProblemTexts {
 
   private ProblemTexts() {}
 
-  /** Decodes the kind of a problem that another process has reported. */
+  /** Decodes the kind of a problem that another process has reported without a known kind. */
   public static ProblemKind decodeKind(String text, boolean hasOffset) {
     if (text.isEmpty()) {
       return ProblemKind.NONE;

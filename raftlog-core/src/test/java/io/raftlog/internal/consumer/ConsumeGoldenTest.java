@@ -24,13 +24,20 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Pins the formats of consumer heartbeats and attempt markers, and the mapping of keys to slices.
  */
 class ConsumeGoldenTest {
-  /** The byte that is 1 in the last heartbeat, and consumer 5's extension with knows_tracking. */
-  private static final String END = "00" + "0a0b" + "090500000000000000" + "1801";
+  /**
+   * The byte that is 1 in the last heartbeat, and consumer 5's extension with its problem's kind.
+   */
+  private static final String END = "00" + "0a0b" + "090500000000000000" + "3005";
+
+  /** The number of the golden problem's kind. */
+  private static final int RECORD = 5;
 
   @Test
   void shouldWriteAndReadTheGoldenBytesOfAHeartbeat() {
@@ -82,15 +89,44 @@ class ConsumeGoldenTest {
   }
 
   @Test
-  void shouldListOnlyTheConsumersOfClientsInAMembersExtension() {
-    ByteBuffer golden = ByteBuffer.wrap(GoldenBytes.read("note/consumers"));
-    ConsumerHeartbeat own = ConsumerHeartbeat.decode(new NodeId("n1"), golden.duplicate());
-    List<ConsumerHeartbeat.Entry> ofClient =
-        List.of(own.consumers().get(0).of(new NodeId("c7"), 3));
-    ConsumerHeartbeat forwarded = new ConsumerHeartbeat(1, 2, own.echo(), ofClient, List.of());
+  void shouldWriteAllSectionsAlthoughTheyHoldOnlyDefaults() {
+    ConsumerHeartbeat empty =
+        new ConsumerHeartbeat(1, 2, ConsumerHeartbeat.Echo.NONE, List.of(), List.of());
 
-    assertThat(own.encodeAsMember()).isEqualTo(golden);
-    assertThat(forwarded.encodeAsMember()).isEqualTo(forwarded.encode());
+    assertThat(empty.encode()).isEqualTo(ByteBuffer.allocate(41).putLong(0, 1).putLong(8, 2));
+  }
+
+  /** The golden problem's text and offset alone would mean {@code RECORD}. */
+  @ParameterizedTest
+  @CsvSource({
+    "WARNING, 01",
+    "DELAYED, 02",
+    "EXAMINING, 03",
+    "SLICE_COUNT_CHANGE, 04",
+    "RECORD, 05",
+    "HUNG_HANDLER, 06",
+    "ENVIRONMENT, 07",
+    "INSTANCE, 08",
+    "OTHER, 09",
+    "WAITING_KEYS, 0a"
+  })
+  void shouldReadAndWriteTheKindOfAProblemInItsOwnField(ProblemKind kind, String code) {
+    String extension = "0a0b" + "090500000000000000" + "30" + code;
+
+    ConsumerHeartbeat heartbeat = decode(extended(extension));
+
+    assertThat(heartbeat.consumers().get(0).status().problemKind()).isEqualTo(kind);
+    assertThat(heartbeat.encode()).isEqualTo(extended(extension));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1801, the reserved field that the last release sends", "3063, an unknown kind"})
+  void shouldDeriveTheKindFromTheTextWithoutAKnownKind(String field, String description) {
+    ConsumerHeartbeat heartbeat = decode(extended("0a0b" + "090500000000000000" + field));
+
+    assertThat(heartbeat.consumers().get(0).status().problemKind())
+        .as(description)
+        .isEqualTo(ProblemKind.RECORD);
   }
 
   @Test
@@ -141,7 +177,7 @@ class ConsumeGoldenTest {
   void shouldAppendTheExtensionAfterAllOtherFields() {
     ConsumerHeartbeat plain = decode(extended(""));
     ConsumerDetails details =
-        new ConsumerDetails(new ConsumerDetails.Outbox(300, 2, 7), List.of(), 0);
+        new ConsumerDetails(new ConsumerDetails.Outbox(300, 2, 7), List.of(), 0, RECORD);
     ConsumerHeartbeat heartbeat =
         new ConsumerHeartbeat(
             1,
@@ -149,7 +185,7 @@ class ConsumeGoldenTest {
             plain.echo(),
             List.of(plain.consumers().get(0).with(details)),
             plain.assignments());
-    String golden = "0a14" + "090500000000000000" + "120708ac0210021807" + "1801";
+    String golden = "0a14" + "090500000000000000" + "120708ac0210021807" + "3005";
 
     assertThat(heartbeat.encode()).isEqualTo(extended(golden));
     assertThat(decode(extended(golden))).isEqualTo(heartbeat);
@@ -167,13 +203,13 @@ class ConsumeGoldenTest {
             .toList();
     long max = Long.MAX_VALUE;
     ConsumerDetails details =
-        new ConsumerDetails(new ConsumerDetails.Outbox(max, max, max), failing, max);
+        new ConsumerDetails(new ConsumerDetails.Outbox(max, max, max), failing, max, RECORD);
     ConsumerHeartbeat heartbeat =
         new ConsumerHeartbeat(
             1, 2, plain.echo(), List.of(plain.consumers().get(0).with(details)), List.of());
 
     assertThat(decode(heartbeat.encode()).consumers().get(0).details())
-        .isEqualTo(new ConsumerDetails(details.outbox(), failing.subList(0, 28), max));
+        .isEqualTo(new ConsumerDetails(details.outbox(), failing.subList(0, 28), max, RECORD));
   }
 
   @Test

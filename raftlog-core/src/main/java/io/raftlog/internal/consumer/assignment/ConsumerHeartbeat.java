@@ -4,6 +4,7 @@ import io.raftlog.ConsumerStatus;
 import io.raftlog.ConsumerStatus.FailingRecord;
 import io.raftlog.ConsumerStatus.OutboxBacklog;
 import io.raftlog.NodeId;
+import io.raftlog.ProblemKind;
 import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.format.wire.ConsumerDetails;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /**
  * The message in which a node reports its consumers to another node, and in which a leader sends
@@ -43,8 +43,8 @@ import java.util.function.Predicate;
  *       slices.
  * </ol>
  *
- * <p>The encoding ends with four optional sections. Trailing sections that hold only default values
- * are omitted.
+ * <p>The encoding ends with four sections. Release 1d9a06dbd omits the trailing sections that hold
+ * only default values, so a reader accepts their absence.
  *
  * <ol>
  *   <li>Each consumer's instance and connection epoch, which are needed for the consumers of
@@ -54,9 +54,9 @@ import java.util.function.Predicate;
  *   <li>A protobuf extension, to which all new fields belong; see {@link ConsumerDetails}.
  * </ol>
  *
- * <p>Builds that predate the extension ignore it, and do not forward it for their clients. The
- * beginning of a problem's text determines its kind, so the prefixes in {@link ProblemTexts} are
- * part of this format.
+ * <p>Release 1d9a06dbd neither sends a problem's kind nor forwards it for its clients. It derives
+ * the kind from the problem's text, so the prefixes in {@link ProblemTexts} are part of this
+ * format.
  *
  * @param session an id that changes each time the sender starts
  * @param stampNanos the sender's monotonic clock, which orders the heartbeats of a session
@@ -115,7 +115,8 @@ public record ConsumerHeartbeat(
                   each ->
                       new ConsumerDetails.Failing(each.slice(), each.offset(), each.rootCause()))
               .toList(),
-          status.nextAttempt().map(Instant::toEpochMilli).orElse(0L));
+          status.nextAttempt().map(Instant::toEpochMilli).orElse(0L),
+          ProblemCodes.encode(status.problemKind()));
     }
 
     /** Returns this entry with the parts of the status that the protobuf extension carries. */
@@ -136,19 +137,26 @@ public record ConsumerHeartbeat(
           details.nextAttemptMillis() > 0
               ? Optional.of(Instant.ofEpochMilli(details.nextAttemptMillis()))
               : Optional.empty();
-      return new Entry(member, statusWith(status.node(), failing, outbox, nextAttempt), attachment);
+      ProblemKind kind = ProblemCodes.decode(details.problemCode()).orElse(status.problemKind());
+      return new Entry(
+          member, statusWith(status.node(), kind, failing, outbox, nextAttempt), attachment);
     }
 
     public Entry of(NodeId instance, long newAttachment) {
       return new Entry(
           member,
           statusWith(
-              instance, status.failingRecords(), status.outboxBacklog(), status.nextAttempt()),
+              instance,
+              status.problemKind(),
+              status.failingRecords(),
+              status.outboxBacklog(),
+              status.nextAttempt()),
           newAttachment);
     }
 
     private ConsumerStatus statusWith(
         NodeId instance,
+        ProblemKind kind,
         List<FailingRecord> failing,
         Optional<OutboxBacklog> outbox,
         Optional<Instant> nextAttempt) {
@@ -162,7 +170,7 @@ public record ConsumerHeartbeat(
           status.deadLetters(),
           status.blockedOffset(),
           status.problem(),
-          status.problemKind(),
+          kind,
           failing,
           outbox,
           nextAttempt);
@@ -172,20 +180,7 @@ public record ConsumerHeartbeat(
   /** The slices that the leader of a term has assigned to a consumer. */
   public record SliceAssignment(long consumer, long term, BitSet slices) {}
 
-  /** Encodes every consumer's details, because the extension must list a client's consumers. */
   public ByteBuffer encode() {
-    return encodeWith(encodeExtension(entry -> true));
-  }
-
-  /** Like {@link #encode}, but omits the empty details of the sending member's own consumers. */
-  public ByteBuffer encodeAsMember() {
-    return encodeWith(
-        encodeExtension(
-            entry -> entry.attachment() != 0 || !entry.details().equals(ConsumerDetails.NONE)));
-  }
-
-  private ByteBuffer encodeWith(byte[] extension) {
-    boolean hasLastFlag = isLast || extension.length > 0;
     return ByteBuffer.wrap(
         Fields.encode(
             out -> {
@@ -195,31 +190,24 @@ public record ConsumerHeartbeat(
               out.writeLong(echo.stampNanos());
               Fields.writeList(consumers, ConsumerHeartbeat::writeEntry, out);
               Fields.writeList(assignments, ConsumerHeartbeat::writeAssignment, out);
-              boolean hasFitness =
-                  hasLastFlag || consumers.stream().anyMatch(entry -> !entry.member().isFit());
-              if (hasFitness || consumers.stream().anyMatch(entry -> entry.attachment() != 0)) {
-                for (Entry entry : consumers) {
-                  out.writeUTF(entry.status().node().value());
-                  out.writeLong(entry.attachment());
-                }
+              for (Entry entry : consumers) {
+                out.writeUTF(entry.status().node().value());
+                out.writeLong(entry.attachment());
               }
-              if (hasFitness) {
-                for (Entry entry : consumers) {
-                  out.writeBoolean(entry.member().isFit());
-                }
+              for (Entry entry : consumers) {
+                out.writeBoolean(entry.member().isFit());
               }
-              if (hasLastFlag) {
-                out.writeBoolean(isLast);
-              }
-              out.write(extension);
+              out.writeBoolean(isLast);
+              out.write(encodeExtension());
             }));
   }
 
-  private byte[] encodeExtension(Predicate<Entry> isListed) {
+  private byte[] encodeExtension() {
     Map<Long, ConsumerDetails> byId = new TreeMap<>();
     for (Entry entry : consumers) {
-      if (isListed.test(entry)) {
-        byId.put(entry.member().id(), entry.details());
+      ConsumerDetails details = entry.details();
+      if (!details.equals(ConsumerDetails.NONE)) {
+        byId.put(entry.member().id(), details);
       }
     }
     return ConsumerDetails.encode(byId);

@@ -279,6 +279,6 @@ public final class Peers {
       long nowNanos) {
     ConsumerHeartbeat heartbeat =
         new ConsumerHeartbeat(session, nowNanos, echo, own, assignments, isClosed);
-    ports.send(peer, ports.isClient() ? heartbeat.encode() : heartbeat.encodeAsMember());
+    ports.send(peer, heartbeat.encode());
   }
 }

@@ -43,10 +43,6 @@ public interface ConsumerPorts {
     return "";
   }
 
-  default boolean isClient() {
-    return false;
-  }
-
   /** Whether this instance is a member that has not been ready since it started. */
   boolean isStarting();
 
