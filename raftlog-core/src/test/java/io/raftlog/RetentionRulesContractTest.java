@@ -211,7 +211,7 @@ class RetentionRulesContractTest {
     return Message.ofText("opened").withTextKey("key").withTextHeader("raftlog-decision", "0 1");
   }
 
-  /** Stores a decision as release be8fe89e does. */
+  /** Stores a decision without the marker, as earlier builds did. */
   private static void appendUnmarkedDecision(RaftLog log) {
     var appends = ((ReplicaBackend) ((NodeLog) log).backend()).replica().appends();
     get(appends.attempt(RunKind.CONDITIONAL, 0, RecordBodies.ofMessages(List.of(decision()))));

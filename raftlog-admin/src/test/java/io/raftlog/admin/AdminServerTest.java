@@ -269,18 +269,12 @@ class AdminServerTest {
   }
 
   @Test
-  void shouldAcceptASequenceWithoutAProducerOnlyFromTheLastReleasesCommandLine()
-      throws IOException {
+  void shouldRejectASequenceWithoutAProducerFromAJavaProgram() throws IOException {
     String route = "POST /v1/records?log=orders&timeoutMillis=10000";
     String body = "{'sequence':7,'headers':[],'payloads':[{'text':'a'}]}".replace('\'', '"');
 
-    for (String agent : List.of("", "curl/8.5.0", "Java-http-client/17.0.9")) {
-      assertThat(call(server, TOKEN, route, "User-Agent: " + agent + "\r\n", body))
-          .as(agent)
-          .startsWith("HTTP/1.1 400");
-    }
     assertThat(call(server, TOKEN, route, "User-Agent: Java/17.0.9\r\n", body))
-        .contains("\"offset\":0");
+        .startsWith("HTTP/1.1 400");
   }
 
   @Test

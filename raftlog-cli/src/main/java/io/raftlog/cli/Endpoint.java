@@ -68,15 +68,7 @@ final class Endpoint {
   }
 
   NodeView status(@Nullable String log) {
-    NodeView view = call(Query.of(Route.STATUS).with("log", log));
-    // Every status since release be8fe89e has this field.
-    if (view.notices() == null) {
-      throw new Failure(
-          Exit.UNAVAILABLE,
-          "%s runs a build of raftlog before release be8fe89e; use that build's command line until you have updated the members"
-              .formatted(this));
-    }
-    return view;
+    return call(Query.of(Route.STATUS).with("log", log));
   }
 
   /** Fails unless a node responds, whatever its response is. Changes nothing. */

@@ -63,19 +63,6 @@ class ConnectionTest {
     }
   }
 
-  @Test
-  void shouldNameTheRemedyForAMemberBeforeTheLastRelease() throws IOException {
-    HttpServer server = serve(Map.of("/v1/status", "{'node':'n1','ready':true,'logs':[]}"));
-    try {
-      Shell shell = new Shell();
-      shell.environment.put("RAFTLOG_NODES", "127.0.0.1:" + server.getAddress().getPort());
-
-      assertThat(shell.fails(Exit.UNAVAILABLE, "status")).contains("that build's command line");
-    } finally {
-      server.stop(0);
-    }
-  }
-
   private static HttpServer serve(Map<String, String> answers) throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -76,7 +76,11 @@ class EarlierBuildTest {
 
       String expected = transcript(earlier, earlier);
 
-      assertThat(transcript(current, earlier)).as("with the earlier endpoint").isEqualTo(expected);
+      // This command line adds the kind of a problem, which the earlier endpoint does not send.
+      String problem = "\"problem\":\"\",";
+      assertThat(transcript(current, earlier))
+          .as("with the earlier endpoint")
+          .isEqualTo(expected.replace(problem, problem + "\"problemKind\":\"NONE\","));
       assertThat(transcript(earlier, current))
           .as("with the earlier command line")
           .isEqualTo(expected);
@@ -146,11 +150,7 @@ class EarlierBuildTest {
       }
       assertThat(service.handled()).as("%s", text).containsExactly("tea", "bad1", "bad2", "bad4");
     }
-    // The one message that was reworded since the last release.
-    return withoutVariableParts(text.toString())
-        .replace(
-            "skip the copies, but read(), subscribe(), subscription() and consumers of older raftlog versions receive them",
-            "and subscribers skip the copies, but read() returns them");
+    return withoutVariableParts(text.toString());
   }
 
   /**

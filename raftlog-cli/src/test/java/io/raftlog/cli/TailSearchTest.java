@@ -65,7 +65,7 @@ class TailSearchTest extends OrdersNodeTest {
 
   @Test
   void shouldNotTrustTheSearchOfALaggingMember() {
-    searchResponse = "{\"records\":[],\"fromOffset\":0,\"toOffset\":0,\"jsonAware\":true}";
+    searchResponse = "{\"records\":[],\"fromOffset\":0,\"toOffset\":0}";
 
     assertThat(tail("--contains O'Brien")).containsExactly(ORDER);
   }

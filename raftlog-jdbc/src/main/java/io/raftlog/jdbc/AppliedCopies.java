@@ -29,8 +29,8 @@ final class AppliedCopies {
 
   /**
    * Returns the offsets of the copies of some originals, by the offset of the original. Omits a
-   * copy that has failed since. The last release can keep that copy's row in a rebuild, and records
-   * the failure only in {@code raftlog_failure}.
+   * copy that has failed since. A rebuild by an earlier build may have kept that copy's row, and
+   * recorded the failure only in {@code raftlog_failure}.
    */
   Map<Long, Long> find(Connection connection, Collection<Long> origins) throws SQLException {
     return tables

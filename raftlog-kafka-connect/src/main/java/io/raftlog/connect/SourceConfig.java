@@ -95,7 +95,10 @@ final class SourceConfig extends AbstractConfig {
     return getList(LOGS).stream().filter(log -> !log.isEmpty()).distinct().toList();
   }
 
-  /** Returns the logs of a task. The last release stored them only in {@link #LOGS}. */
+  /**
+   * Returns the logs of a task. A configuration that an earlier build stored has only {@link
+   * #LOGS}.
+   */
   List<String> logsOfTask() {
     return originals().get(TASK_LOGS) instanceof String share ? List.of(share.split(",")) : logs();
   }

@@ -140,8 +140,8 @@ public final class BacklogScanner {
 
   /**
    * Determines whether this is a dead-letter log, so that ordinary logs are not scanned. The leader
-   * marks such a log. One that release be8fe89e has written has no marker, and is recognized by its
-   * producers or, since producer ids expire, by its first or last record. A consumer takes
+   * marks such a log. A log that an earlier build has written may have no marker, and is recognized
+   * by its producers or, since producer ids expire, by its first or last record. A consumer takes
    * ownership of an internal subscription on this log before it writes a dead-letter record, so the
    * check needs to be repeated only after some subscription's owner has changed.
    */

@@ -15,8 +15,8 @@ import java.util.concurrent.Executor;
  * Marks a decider's log before a retention trims it for the first time. Thread-safe.
  *
  * <p>The {@link Indexer} sends {@link #CLAIM} ahead of the first decision, and when it finds a
- * decision of an earlier release. A leader may have no index, or may trim before its index is open,
- * so this check also examines the log's oldest and newest records.
+ * decision that an earlier build stored without it. A leader may have no index, or may trim before
+ * its index is open, so this check also examines the log's oldest and newest records.
  */
 public final class DecisionMarker implements TrimGuard.Check {
   /** Creates the marker. All members use the same nonce, so a second claim has no effect. */

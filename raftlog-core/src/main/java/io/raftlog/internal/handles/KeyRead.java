@@ -63,7 +63,7 @@ final class KeyRead {
     return Futures.mapRead(
         ObservedReads.read(log, offset, options, lease, filter),
         found -> {
-          // Keys can share a hash, and an older member returns the records of all keys.
+          // The read selects by hash, and keys can share a hash.
           List<LogRecord> records =
               found.records().stream().filter(record -> key.equals(record.key())).toList();
           return new ReadResult(

@@ -41,15 +41,6 @@ class GossipGoldenTest {
     assertThat(GossipMessage.decode(golden)).as(WHEN_CHANGED).isEqualTo(sample(kind));
   }
 
-  @Test
-  void shouldSkipTheLeavingMembersThatTheLastReleaseSends() {
-    GossipMessage message = sample(GossipMessage.Kind.WANTS_CATALOG);
-    String golden = HexFormat.of().formatHex(GoldenBytes.read(file(message.kind())));
-    byte[] withLeaving = HexFormat.of().parseHex(golden + "00000001" + "00026e33");
-
-    assertThat(GossipMessage.decode(ByteBuffer.wrap(withLeaving))).isEqualTo(message);
-  }
-
   @ParameterizedTest
   @CsvSource({
     "NOT_READY, 01",

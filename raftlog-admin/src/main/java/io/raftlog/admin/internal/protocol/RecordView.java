@@ -32,16 +32,9 @@ public record RecordView(
    *
    * @param records the matches, in offset order
    * @param more whether older records remain to be searched
-   * @param jsonAware always true, because the member uses {@link PayloadMatcher}. The last
-   *     release's command line ignores a result without this field
    */
   public record Matches(
-      List<RecordView> records,
-      long fromOffset,
-      long toOffset,
-      long startOffset,
-      boolean more,
-      boolean jsonAware) {}
+      List<RecordView> records, long fromOffset, long toOffset, long startOffset, boolean more) {}
 
   public static RecordView of(LogRecord record) {
     return of(record, Integer.MAX_VALUE);

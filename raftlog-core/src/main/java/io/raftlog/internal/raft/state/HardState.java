@@ -27,12 +27,6 @@ public record HardState(long term, @Nullable NodeId votedFor, UUID formation) {
   private static final int MAY_COMPRESS = 0x524C7638;
 
   /**
-   * "RLv8v12": begins the formation id of a new log. Without it, release be8fe89e would neither
-   * compress the log nor pack its commits.
-   */
-  private static final long NEW_LOG_MARK = 0x524C7638_76313200L;
-
-  /**
    * The hard state of an imported log before bootstrap. {@code origin} identifies the imported
    * file.
    */
@@ -57,8 +51,7 @@ public record HardState(long term, @Nullable NodeId votedFor, UUID formation) {
   public HardState withNewFormation(long upper, long lower) {
     long origin = formation.getMostSignificantBits();
     long own = origin == 0 ? lower : (lower << Integer.SIZE) | Integer.toUnsignedLong((int) origin);
-    return bootstrappedAs(
-        new UUID(origin == 0 ? NEW_LOG_MARK | (upper & 0xff) : origin, own == 0 ? 1 : own));
+    return bootstrappedAs(new UUID(origin == 0 ? upper : origin, own == 0 ? 1 : own));
   }
 
   /** Returns the origin of an import with compressed entries. */

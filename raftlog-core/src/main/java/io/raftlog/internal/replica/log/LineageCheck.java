@@ -28,7 +28,7 @@ import io.raftlog.internal.raft.TwoHistoriesException;
  * </ul>
  *
  * <p>The lineage covers the index, term and timestamp of each term's first committed entry. It is
- * stored in the hard state, because release be8fe89e rejects trailing bytes in a checkpoint.
+ * stored in the hard state, and not in checkpoints.
  */
 public final class LineageCheck {
   private Lineage own;

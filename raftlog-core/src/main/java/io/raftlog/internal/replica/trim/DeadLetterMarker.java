@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * records it has. Owned by the loop thread.
  *
  * <p>A consumer claims its retention hold before it writes a dead letter, and the leader then
- * appends the marker. A new leader also looks for the writers' producer ids, because a leader of
- * release be8fe89e appends no marker.
+ * appends the marker. A new leader also looks for the writers' producer ids, because earlier builds
+ * stored dead letters without a marker.
  */
 final class DeadLetterMarker {
   private static final ControlRun.Claim CLAIM =

@@ -130,7 +130,7 @@ final class Group {
       skipBlocked(process, log);
     }
     if (hasWaitingKeys && !site.isHealed && random.chance(0.05)) {
-      claimLikeLastRelease(process, log);
+      claimDroppingKeys(process, log);
     }
   }
 
@@ -241,10 +241,10 @@ final class Group {
   }
 
   /**
-   * Claims a slice with waiting keys as a consumer of the last release does, which ignores those
-   * keys. That consumer may repeat any records before it dies, so the next owner must repeat all.
+   * Claims a slice with waiting keys as a transactional consumer does, which ignores those keys.
+   * That consumer may repeat any records before it dies, so the next owner must repeat all.
    */
-  private void claimLikeLastRelease(NodeProcess process, Replica log) {
+  private void claimDroppingKeys(NodeProcess process, Replica log) {
     int count = Math.max(1, log.positions().slicesOf(id).size());
     SubscriptionId slice = id.slice(random.nextInt(count), count);
     Subscribed known = log.positions().get(slice);

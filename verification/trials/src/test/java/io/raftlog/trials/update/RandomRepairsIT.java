@@ -120,10 +120,9 @@ class RandomRepairsIT {
     start("n1", current, directory);
     start("n2", current, directory);
 
-    run(seed, List.of(Step.values()));
+    run(seed);
   }
 
-  /** The last release needs its failure rows, and ignores a guard from before a log's restore. */
   @ParameterizedTest
   @ValueSource(longs = {4, 5})
   @EnabledIfSystemProperty(
@@ -134,13 +133,12 @@ class RandomRepairsIT {
     earlier = EarlierBuild.classLoader();
     start("n2", earlier, directory);
     start("n1", current, directory);
-    List<Step> steps = new ArrayList<>(List.of(Step.values()));
-    steps.removeAll(List.of(Step.DELETE_FAILURES, Step.RESTORE_LOGS));
 
-    run(seed, steps);
+    run(seed);
   }
 
-  private void run(long seed, List<Step> steps) throws Exception {
+  private void run(long seed) throws Exception {
+    List<Step> steps = List.of(Step.values());
     random = new Random(seed);
     awaitBothConsumers();
     while (history.size() < STEPS) {
@@ -249,7 +247,7 @@ class RandomRepairsIT {
     stopMembers();
     for (String id : IDS) {
       ClusterBackup.restore(RocksDbStorage.at(restored.resolve(id)), "update", id, backup);
-      start(id, current, restored);
+      start(id, earlier != null && id.equals("n2") ? earlier : current, restored);
     }
     node().awaitReady(Duration.ofMinutes(1));
     Database.of(pool).moveTo(log(), "billing", end());
