@@ -32,4 +32,8 @@ module io.raftlog.core {
   exports io.raftlog.internal.shared.deadletters to
       io.raftlog.admin,
       io.raftlog.jdbc;
+  exports io.raftlog.internal.shared.writes to
+      io.raftlog.jdbc,
+      io.raftlog.spring,
+      io.raftlog.table;
 }

@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import io.raftlog.internal.shared.writes.CheckedFuture;
 import io.raftlog.internal.support.CodecCalls;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -21,25 +22,16 @@ record CommandCodecs<C, A>(Codec<C> commands, Codec<A> answers) {
    * exception, whereas a dependent stage would wrap it in a {@code CompletionException}.
    */
   CompletableFuture<TypedAnswer<A>> decoded(CompletableFuture<Answer> submitted) {
-    CompletableFuture<TypedAnswer<A>> typed = new CompletableFuture<>();
-    var unused =
-        submitted.whenComplete(
-            (answer, thrown) -> {
-              if (thrown == null) {
-                complete(typed, answer);
-              } else {
-                typed.completeExceptionally(thrown);
-              }
-            });
-    return typed;
+    return CheckedFuture.map(submitted, this::decode);
   }
 
-  private void complete(CompletableFuture<TypedAnswer<A>> typed, Answer answer) {
+  private TypedAnswer<A> decode(Answer answer) {
     try {
       A value = Objects.requireNonNull(answers.decode(answer.value()), "the codec returned null");
-      typed.complete(new TypedAnswer<>(answer.offset(), value));
-    } catch (Throwable e) { // catch Errors too, or the future would never complete
-      typed.completeExceptionally(new UnreadableAnswerException(answer.offset(), e));
+      return new TypedAnswer<>(answer.offset(), value);
+    } catch (
+        Throwable e) { // Even after an Error, the caller must learn that the command was applied.
+      throw new UnreadableAnswerException(answer.offset(), e);
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.raftlog;
 
 import io.raftlog.internal.shared.ModuleWaits;
-import io.raftlog.internal.support.CurrentAttempt;
+import io.raftlog.internal.shared.writes.HandlerScope;
 import io.raftlog.internal.support.Futures;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,7 +38,12 @@ public interface ConsumeHandler<T> {
    * @throws IllegalStateException if the current thread is not running a consumer group's handler
    */
   static int attempt() {
-    return CurrentAttempt.get();
+    HandlerScope scope = HandlerScope.current();
+    if (scope == null) {
+      throw new IllegalStateException(
+          "this thread is not running a consumer group's handler; read the attempt in the handler, and pass it to other threads");
+    }
+    return scope.attempt();
   }
 
   /**

@@ -3,6 +3,7 @@ package io.raftlog.jdbc;
 import io.raftlog.LogRecord;
 import io.raftlog.internal.shared.ModuleThreads;
 import io.raftlog.internal.shared.StoreBatch;
+import io.raftlog.internal.shared.writes.HandlerScope;
 import io.raftlog.jdbc.SqlFailure.Phase;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -23,6 +24,9 @@ final class HandlerCall {
   private record Running(Connection connection, Thread thread) {}
 
   final StoreBatch batch;
+
+  /** The scope of the consumer's thread, which another thread needs to run the handler. */
+  final @Nullable HandlerScope scope = HandlerScope.current();
 
   /** Set before the call starts, if the consumer has a handler timeout. */
   @Nullable LockDeadline lockDeadline;
@@ -50,6 +54,10 @@ final class HandlerCall {
       SQLException swallowed = guard.fatalFailure();
       if (swallowed != null) {
         throw swallowed;
+      }
+      if (scope != null) {
+        // A commit would make the redelivery after a failed write skip the records.
+        scope.awaitWrites();
       }
       phase = Phase.AFTER_HANDLER;
     } catch (Exception e) {
@@ -124,6 +132,11 @@ final class HandlerCall {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Returns for how long the delivery has waited for the handler's writes to logs. */
+  long waitedNanos() {
+    return scope == null ? 0 : scope.waitedNanos();
   }
 
   boolean hasStarted() {

@@ -4,6 +4,7 @@ import io.raftlog.ConsumeHandler;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.RetryLaterException;
 import io.raftlog.internal.shared.ModuleWaits;
+import io.raftlog.internal.shared.writes.HandlerScope;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Ends a handler call shortly before the consumer's handler timeout expires, so that a slow
@@ -25,6 +27,7 @@ import java.util.concurrent.RejectedExecutionException;
  */
 final class HandlerTimeout {
   private static final int MAX_WAITING_CALLS = 16;
+  private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private final Duration limit;
   private final Executor workers;
@@ -39,6 +42,7 @@ final class HandlerTimeout {
 
   void run(HandlerCall call, ConsumeHandler<HandlerCall> work) throws Exception {
     long startNanos = System.nanoTime();
+    long waitedNanos = call.waitedNanos();
     Duration margin = Collections.min(List.of(limit.dividedBy(5), Duration.ofMillis(250)));
     call.lockDeadline =
         new LockDeadline(startNanos + limit.minus(margin).toNanos(), limit.toNanos());
@@ -47,8 +51,7 @@ final class HandlerTimeout {
       if (!Threads.awaitDone(failure, limit.dividedBy(2)) && call.abandonIfNotStarted()) {
         throw databaseIsSlow();
       }
-      if (!Threads.awaitDone(
-              failure, limit.minus(margin).minusNanos(System.nanoTime() - startNanos))
+      if (!awaitDone(failure, call, startNanos + limit.minus(margin).toNanos() - waitedNanos)
           && !call.abandon()) {
         throw databaseIsSlow();
       }
@@ -67,16 +70,33 @@ final class HandlerTimeout {
     }
   }
 
+  /** Waits until a deadline, which the waits for the handler's writes to logs postpone. */
+  private static boolean awaitDone(CompletableFuture<?> done, HandlerCall call, long deadlineNanos)
+      throws InterruptedException {
+    while (!done.isDone()) {
+      long remainingNanos = deadlineNanos + call.waitedNanos() - System.nanoTime();
+      if (remainingNanos <= 0) {
+        return false;
+      }
+      var unused =
+          Threads.awaitDone(done, Duration.ofNanos(Math.max(remainingNanos, MIN_WAIT_NANOS)));
+    }
+    return true;
+  }
+
   private CompletableFuture<Optional<Throwable>> start(
       HandlerCall call, ConsumeHandler<HandlerCall> work) {
     try {
       return CompletableFuture.supplyAsync(
           () -> {
+            HandlerScope outer = HandlerScope.replace(call.scope);
             try {
               work.handle(call);
               return Optional.empty();
             } catch (Throwable e) {
               return Optional.of(e);
+            } finally {
+              var unused = HandlerScope.replace(outer);
             }
           },
           workers);

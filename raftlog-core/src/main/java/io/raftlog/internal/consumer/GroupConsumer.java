@@ -24,6 +24,7 @@ import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.port.LogPort;
 import io.raftlog.internal.replica.tables.GroupMarks;
 import io.raftlog.internal.shared.ConsumerInternals;
+import io.raftlog.internal.shared.writes.HandlerScope;
 import io.raftlog.internal.support.AppendGate;
 import io.raftlog.internal.support.ConsumerProblem;
 import io.raftlog.internal.support.FeedEnd;
@@ -389,6 +390,8 @@ final class GroupConsumer implements ConsumerFeed, ConsumerInternals, SliceOwner
   private void run(Runnable task) {
     isStepQueued.set(false);
     restsAt = null;
+    // A handler's thread may run this task, but a dead letter is not that handler's write.
+    HandlerScope scope = HandlerScope.replace(null);
     try {
       task.run();
       step();
@@ -400,6 +403,8 @@ final class GroupConsumer implements ConsumerFeed, ConsumerInternals, SliceOwner
       } else {
         fail(e);
       }
+    } finally {
+      var unused = HandlerScope.replace(scope);
     }
   }
 

@@ -6,6 +6,7 @@ import io.raftlog.RaftLogException;
 import io.raftlog.ReadOptions;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.shared.writes.WriteOrder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -90,7 +91,7 @@ record DecisionLoop<S>(
         if (deadline.remainingNanos() <= 0) {
           return Optional.empty();
         }
-        append = log.append(checked);
+        append = log.writes().start(WriteOrder.NONE, () -> log.append(checked));
       }
     } catch (InterruptedException e) {
       throw e;

@@ -1,6 +1,6 @@
 package io.raftlog.internal.events;
 
-import io.raftlog.internal.support.BargingLock;
+import io.raftlog.internal.shared.BargingLock;
 import io.raftlog.internal.support.TurnQueue;
 import java.util.HashMap;
 import java.util.Map;

@@ -15,19 +15,16 @@ import org.jspecify.annotations.Nullable;
  * new records while a consumer group is being created. Commands must pass the gate because they
  * become records, just as appends do.
  */
-public record GatedCommands(
-    Commands machine, LogBackend log, AppendGate gate, UnflushedRecords unflushed)
-    implements Commands {
+public record GatedCommands(Commands machine, LogBackend log, AppendGate gate) implements Commands {
   @Override
   public CompletableFuture<Answer> submit(byte[] command) {
-    return unflushed.track(1, () -> pass(null, command, machine::submit));
+    return pass(null, command, machine::submit);
   }
 
   @Override
   public CompletableFuture<Answer> submit(String requestId, byte[] command) {
     Objects.requireNonNull(requestId, "request id must not be null");
-    return unflushed.track(
-        1, () -> pass(requestId, command, bytes -> machine.submit(requestId, bytes)));
+    return pass(requestId, command, bytes -> machine.submit(requestId, bytes));
   }
 
   private CompletableFuture<Answer> pass(

@@ -11,6 +11,9 @@ import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.internal.replica.read.LogReader;
 import io.raftlog.internal.shared.NonBlockingThread;
 import io.raftlog.internal.shared.Printable;
+import io.raftlog.internal.shared.writes.PendingWrites;
+import io.raftlog.internal.shared.writes.WriteOrder;
+import io.raftlog.internal.shared.writes.Writes;
 import io.raftlog.internal.support.AppendGate;
 import io.raftlog.internal.support.Callbacks;
 import io.raftlog.internal.support.TaskTimer;
@@ -43,6 +46,7 @@ final class LogWrites implements ProducerLog {
   private final CapacityWaiters capacityWaiters;
   private final LongSupplier nonces;
   private final Duration closeTimeout;
+  private final Writes writes;
 
   /** The producers and subscriptions that wait for capacity, each with the task that retries. */
   private final Map<Object, Runnable> retries = new ConcurrentHashMap<>();
@@ -55,7 +59,10 @@ final class LogWrites implements ProducerLog {
       TaskTimer timer,
       CapacityWaiters capacityWaiters,
       LongSupplier nonces,
+      PendingWrites instance,
       Duration closeTimeout) {
+    this.writes =
+        new Writes(log.logId(), instance.newAccount("log " + log.logId()), capacityWaiters::await);
     this.closeTimeout = closeTimeout;
     this.node = node;
     this.log = log;
@@ -94,8 +101,8 @@ final class LogWrites implements ProducerLog {
   }
 
   @Override
-  public @Nullable UnflushedRecords unflushed() {
-    return log.unflushed();
+  public Writes writes() {
+    return writes;
   }
 
   @Override
@@ -103,8 +110,8 @@ final class LogWrites implements ProducerLog {
     return log.isRemote();
   }
 
-  @Override
-  public void warn(String problem) {
+  /** Logs a warning with the names of the node and the log. */
+  void warn(String problem) {
     LOG.warn("node={} log={} {}", node, log.logId(), Printable.of(problem));
   }
 
@@ -175,10 +182,9 @@ final class LogWrites implements ProducerLog {
   CompletableFuture<AppendResult> appendUnregistered(
       ProducerId producer, long firstSequence, RecordBodies records) {
     sizes().check(producer, firstSequence, records);
-    UnflushedRecords unflushed = unflushed();
-    return unflushed == null
-        ? appends.append(producer, firstSequence, records)
-        : unflushed.track(records.count(), () -> appends.append(producer, firstSequence, records));
+    return writes.start(
+        WriteOrder.ofSequences(producer.toString()),
+        () -> appends.append(producer, firstSequence, records));
   }
 
   /** Runs all pending retries without waiting for their backoff. */

@@ -3,7 +3,7 @@ package io.raftlog.internal.handles;
 import io.raftlog.Producer;
 import io.raftlog.internal.format.entry.ClientNonces;
 import io.raftlog.internal.format.entry.ProducerId;
-import io.raftlog.internal.support.BargingLock;
+import io.raftlog.internal.shared.BargingLock;
 import io.raftlog.internal.support.TaskTimer;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -7,6 +7,7 @@ import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.replica.append.AppendAccumulator;
 import io.raftlog.internal.replica.append.AppendCaller;
 import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.shared.writes.Writes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -42,13 +43,8 @@ interface ProducerLog {
     return false;
   }
 
-  /** See {@link LogBackend#unflushed}. */
-  default @Nullable UnflushedRecords unflushed() {
-    return null;
-  }
-
-  /** Logs a warning with the names of the node and the log. */
-  default void warn(String problem) {}
+  /** The application's writes to the log. */
+  Writes writes();
 
   /**
    * Blocks a closing producer, for a limited time, until it has no undecided append.

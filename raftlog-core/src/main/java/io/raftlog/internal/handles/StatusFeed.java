@@ -6,7 +6,7 @@ import io.raftlog.LogStatus;
 import io.raftlog.NodeClosedException;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.replica.StatusListeners;
-import io.raftlog.internal.support.BargingLock;
+import io.raftlog.internal.shared.BargingLock;
 import io.raftlog.internal.support.FeedEnd;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;

@@ -213,8 +213,8 @@ final class SubscriptionHandle implements Subscription, RecordSource {
     checkNotNegative(nextOffset);
     CompletableFuture<Void> call =
         submit(nextOffset, Objects.requireNonNull(results, "results must not be null"));
-    UnflushedRecords unflushed = log.writes.unflushed();
-    return unflushed == null ? call : unflushed.watch(results.size(), call);
+    // After a failure the records are redelivered, so a close need not report it.
+    return log.writes().awaitAtClose(call);
   }
 
   private static void checkNotNegative(long nextOffset) {

@@ -174,24 +174,6 @@ public final class LocalLog {
     return state;
   }
 
-  /**
-   * Waits up to one election timeout, while the node closes, for conditional appends, and for
-   * appends that are held back until a new consumer group has been created. Logs a warning if any
-   * of the latter remain.
-   */
-  void awaitHeldAppends(long beganNanos) {
-    runtime.waitWhile(
-        () -> api.gate().waitingCalls() > 0 || events.hasPendingAppends(),
-        beganNanos,
-        replica.config().core().electionTimeoutNanos());
-    int abandoned = api.gate().waitingCalls();
-    if (abandoned > 0) {
-      api.warn(
-          "is closing while %s appends wait for a new consumer group, so they may be missing from the log; wait for their futures before closing"
-              .formatted(abandoned));
-    }
-  }
-
   Optional<MachineThreads> machine() {
     return Optional.ofNullable(machine.get());
   }

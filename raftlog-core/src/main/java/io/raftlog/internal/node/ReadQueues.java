@@ -1,7 +1,7 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.internal.replica.port.ReadExecutor;
-import io.raftlog.internal.support.BargingLock;
+import io.raftlog.internal.shared.BargingLock;
 import io.raftlog.internal.support.TurnQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -9,7 +9,10 @@ import java.util.List;
  * ends before that record. Otherwise a rate-limited handler might never get through a batch.
  */
 public interface BatchProgress {
-  /** Records that the application has accepted all records before this one. Thread-safe. */
+  /**
+   * Records that the application has accepted all records before this one, and waits for their
+   * writes if they have the same key. Thread-safe.
+   */
   void reached(LogRecord record);
 
   /** Returns the progress of a batch. It has no effect if the list did not come from a consumer. */

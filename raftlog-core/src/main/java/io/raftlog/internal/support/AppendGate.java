@@ -2,6 +2,8 @@ package io.raftlog.internal.support;
 
 import io.raftlog.BackpressureException;
 import io.raftlog.NoLeaderException;
+import io.raftlog.internal.shared.BargingLock;
+import io.raftlog.internal.shared.writes.StoredFuture;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,16 +99,6 @@ public final class AppendGate {
     return isOpen;
   }
 
-  /** Returns how many calls are being held. */
-  public int waitingCalls() {
-    lock.lock();
-    try {
-      return queue.size();
-    } finally {
-      lock.unlock();
-    }
-  }
-
   /** Holds all later calls until a future has completed, normally or not. */
   public void holdUntil(CompletableFuture<?> barrier) {
     if (barrier.isDone()) {
@@ -129,7 +121,7 @@ public final class AppendGate {
     if (isOpen) {
       return call.get();
     }
-    FutureCall<T> held = new FutureCall<>(call, new CompletableFuture<>());
+    FutureCall<T> held = new FutureCall<>(call, new StoredFuture<>());
     BackpressureException rejection = tryQueue(bytes, held);
     return rejection == null ? held.result() : CompletableFuture.failedFuture(rejection);
   }
@@ -242,7 +234,7 @@ public final class AppendGate {
     waitingBytes -= queue.remove().bytes();
   }
 
-  private record FutureCall<T>(Supplier<CompletableFuture<T>> call, CompletableFuture<T> result)
+  private record FutureCall<T>(Supplier<CompletableFuture<T>> call, StoredFuture<T> result)
       implements Call {
     @Override
     public @Nullable Throwable trySend(Executor afterwards) {
@@ -251,6 +243,7 @@ public final class AppendGate {
       if (rejection != null) {
         return Futures.cause(rejection);
       }
+      result.storedWith(sent);
       afterwards.execute(() -> Futures.forward(sent, result, Runnable::run));
       return null;
     }

@@ -1,6 +1,5 @@
 package io.raftlog.internal.support;
 
-import io.raftlog.BackpressureException;
 import io.raftlog.internal.shared.ModuleWaits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -77,15 +76,6 @@ public final class Futures {
         result,
         Runnable::run);
     return cancelling(first, result);
-  }
-
-  /** Whether a call was rejected immediately because too much is in flight. */
-  public static boolean isRejected(CompletableFuture<?> called) {
-    if (called instanceof CheckedFuture<?> checked) {
-      return checked.isRejected();
-    }
-    Throwable failure = failureOf(called);
-    return failure != null && cause(failure) instanceof BackpressureException;
   }
 
   /** The failure of a future; null if it has none so far. */

@@ -45,7 +45,7 @@ class AppendGateTest {
   void shouldLimitTheWaitingBytesButHoldOneLargeCall() {
     var large = gate.pass(MAX_BYTES + 1, () -> log.append("large"));
 
-    assertThat(Futures.isRejected(append("a"))).isTrue();
+    assertThat(Futures.failureOf(append("a"))).isInstanceOf(BackpressureException.class);
 
     barrier.complete(null);
     assertThat(large).isCompletedWithValue("large");

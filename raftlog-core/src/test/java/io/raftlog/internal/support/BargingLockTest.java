@@ -2,6 +2,7 @@ package io.raftlog.internal.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.internal.shared.BargingLock;
 import org.junit.jupiter.api.Test;
 
 class BargingLockTest {

@@ -169,9 +169,10 @@ public final class Timings {
   public static final long MAX_RETRY_LATER_NANOS = DAYS.toNanos(1);
 
   /**
-   * The backoff between attempts to write a dead-letter record. It stays below {@link #SLOW_NANOS}.
+   * The backoff after a dead letter or a handler's write has failed. It stays below {@link
+   * #SLOW_NANOS}.
    */
-  public static final Backoff DEAD_LETTER_BACKOFF = Backoff.ofMillis(200, 5_000);
+  public static final Backoff WRITE_BACKOFF = Backoff.ofMillis(200, 5_000);
 
   /** The backoff between attempts to change the slice count. It stays below {@link #SLOW_NANOS}. */
   public static final Backoff COUNT_CHANGE_BACKOFF = Backoff.ofMillis(50, 4_000);

@@ -26,7 +26,7 @@ final class AbandonedCalls {
   }
 
   void removeReturned() {
-    calls.removeIf(call -> call.delivery.isDone());
+    calls.removeIf(call -> call.delivery.hasReturned());
   }
 
   int count() {
@@ -60,6 +60,8 @@ final class AbandonedCalls {
   private List<Call> callsWith(long offset) {
     return calls.isEmpty()
         ? List.of()
-        : calls.stream().filter(call -> call.offset == offset && !call.delivery.isDone()).toList();
+        : calls.stream()
+            .filter(call -> call.offset == offset && !call.delivery.hasReturned())
+            .toList();
   }
 }

@@ -3,10 +3,14 @@ package io.raftlog.internal.consumer.delivery;
 import io.raftlog.LogRecord;
 import io.raftlog.RetryLaterException;
 import io.raftlog.internal.consumer.call.ConsumeCall;
+import io.raftlog.internal.consumer.call.Timings;
 import io.raftlog.internal.shared.Causes;
-import io.raftlog.internal.support.CurrentAttempt;
+import io.raftlog.internal.shared.writes.HandlerScope;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
@@ -14,17 +18,31 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 
 /**
- * Passes the next buffered records of a slice to the handler, on a handler thread. The consumer
- * monitors the delivery, and may abandon it, for example after a timeout. A lock ensures that an
- * abandoned delivery never advances the slice, and that an interrupt reaches only the handler call
- * for which it was meant.
+ * Passes the next buffered records of a slice to the handler, on a handler thread.
+ *
+ * <ol>
+ *   <li>The thread makes one call after another, and does not wait for the {@link HandlerWrites}
+ *       that they begin. It stops at a failure, or at a record that must wait for a write.
+ *   <li>A call <i>settles</i> when it has returned, and its writes and all earlier calls have
+ *       succeeded. Only then does the slice advance past its records.
+ *   <li>The delivery ends when its thread has returned and no write is pending. The first failed
+ *       call then decides what follows, and the later calls are redelivered.
+ * </ol>
+ *
+ * <p>The consumer monitors the delivery, and may abandon it, for example after a timeout. A lock
+ * ensures that an abandoned delivery never advances the slice, and that an interrupt reaches only
+ * the handler call for which it was meant.
  */
 final class Delivery {
-  /** A call of the handler that is running. */
-  record Running(SliceBatch batch, long sinceNanos) {}
+  /**
+   * A call of the handler that is running.
+   *
+   * @param waitedNanos for how long the delivery's writes had been pending before the call
+   */
+  record Running(SliceBatch batch, long sinceNanos, long waitedNanos) {}
 
   /**
-   * A call of the handler that has thrown.
+   * A call of the handler that has thrown, or whose write has failed.
    *
    * @param nanos the duration of the call
    * @param wasReleasing whether the consumer had already begun to release the slice
@@ -37,7 +55,16 @@ final class Delivery {
       @Nullable RetryLaterException later,
       boolean wasReleasing) {}
 
+  /**
+   * A call that has ended, and has not settled.
+   *
+   * @param writesEnd the number that follows the call's last write
+   */
+  private record Ended(
+      SliceBatch batch, long nanos, long nextOffset, long writesEnd, @Nullable Failed thrown) {}
+
   final long queuedNanos;
+  final HandlerWrites writes;
 
   private final ConsumeCall call;
   private final Slice slice;
@@ -49,21 +76,38 @@ final class Delivery {
   /** The attempt for the first record. The later records have not failed yet. */
   private final int firstAttempt;
 
+  /** How often the first record has failed in a row, with or without using an attempt. */
+  private final int firstFailures;
+
   private final ReentrantLock lock = new ReentrantLock();
+  private final ArrayDeque<Ended> unsettled = new ArrayDeque<>(1);
   private volatile @Nullable Running running;
   private volatile @Nullable Runnable interrupt;
-  private volatile @Nullable Failed failed;
-  private volatile boolean hasCalledHandler;
-  private volatile boolean isDone;
+  private volatile long lastCalledOffset = -1;
+  private volatile boolean hasReturned;
   private boolean isAbandoned;
 
-  Delivery(ConsumeCall call, Slice slice, List<LogRecord> records) {
+  /** When the consumer first saw that the slice is retired. Used only by its serial tasks. */
+  private OptionalLong retiredNanos = OptionalLong.empty();
+
+  /** Creates a delivery. {@code wakeUp} runs when it ends after its thread has returned. */
+  Delivery(ConsumeCall call, Slice slice, List<LogRecord> records, Runnable wakeUp) {
     this.call = call;
     this.slice = slice;
     this.records = records;
     this.endOffset = slice.offsetAfter(records.size());
     this.firstAttempt = slice.attempts.failedAttempts(records.get(0).offset()) + 1;
+    this.firstFailures = slice.attempts.consecutiveFailures(records.get(0).offset());
     this.queuedNanos = call.nowNanos();
+    this.writes =
+        new HandlerWrites(
+            call.ports().threads().timer(),
+            slice.count == 1,
+            () -> {
+              if (hasReturned) {
+                wakeUp.run();
+              }
+            });
   }
 
   /**
@@ -72,11 +116,13 @@ final class Delivery {
    *
    * @param mayHandle tests whether the consumer may start a handler call at the given time
    * @param mustYield tests whether the remaining records must wait
-   * @param onHandled receives the number of records of each successful handler call
+   * @param onHandled receives the number of records whenever calls have settled
    */
   void run(LongPredicate mayHandle, LongPredicate mustYield, IntConsumer onHandled) {
+    HandlerScope outer = HandlerScope.replace(writes);
     try {
       interrupt = call.ports().threads().interrupter();
+      long batchFrom = slice.batchFrom();
       for (int from = 0; from < records.size(); ) {
         long now = call.nowNanos();
         if (slice.isRetired() || !mayHandle.test(now) || slice.claim.isReplaced()) {
@@ -86,53 +132,91 @@ final class Delivery {
         int limit = slice.batchLimit.records();
         int to = Math.min(records.size(), from + limit);
         // Leave a partial batch to the next delivery, which fills it from later reads.
-        if (from > 0 && (to - from < limit || mustYield.test(now))) {
+        if (from > 0 && (to - from < limit || mustYield.test(now) || mustSettle())) {
           return;
         }
         List<LogRecord> part =
             to - from == 1 ? List.of(records.get(from)) : List.copyOf(records.subList(from, to));
-        SliceBatch batch = new SliceBatch(call, part, slice);
-        long nextOffset = to < records.size() ? records.get(to).offset() : endOffset;
-        hasCalledHandler = true;
-        CurrentAttempt.set(from == 0 ? firstAttempt : 1);
-        running = new Running(batch, now);
-        if (!tryHandle(batch, now, mayHandle) || !tryAdvance(batch, now, nextOffset)) {
+        if (!writes.tryBeginCall(part, from == 0 ? firstAttempt : 1)) {
           return;
         }
-        onHandled.accept(to - from);
+        SliceBatch batch = new SliceBatch(call, part, slice, batchFrom, writes);
+        long nextOffset = to < records.size() ? records.get(to).offset() : endOffset;
+        lastCalledOffset = batch.lastOffset();
+        Running current = new Running(batch, now, writes.waitedNanos());
+        running = current;
+        Failed thrown = handle(current, mayHandle);
+        if (!tryEnd(current, nextOffset, thrown, onHandled) || thrown != null) {
+          return;
+        }
+        batchFrom = batch.lastOffset() + 1;
         from = to;
       }
     } finally {
+      var unused = HandlerScope.replace(outer);
       lock.lock();
       try {
         running = null;
-        isDone = true;
+        hasReturned = true;
       } finally {
         lock.unlock();
       }
       call.ports().threads().clearInterrupt();
-      CurrentAttempt.clear();
     }
   }
 
-  private boolean tryHandle(SliceBatch batch, long sinceNanos, LongPredicate mayHandle) {
-    try {
-      call.handling().handler().handle(batch);
-      return true;
-    } catch (Throwable e) {
-      RetryLaterException later = findRetryLater(e);
-      long now = call.nowNanos();
-      boolean isReleasing = slice.isRetired() || !mayHandle.test(now);
-      failed =
-          new Failed(batch, now - sinceNanos, e, later != null || mayRetry(e), later, isReleasing);
+  /**
+   * Whether the next call must wait until the earlier calls have settled. A record that has failed
+   * before may fail again, and each retry would then repeat the later calls. A call with an
+   * external store needs the confirmed offset of the previous call.
+   */
+  private boolean mustSettle() {
+    if (writes.count() == 0) {
       return false;
+    }
+    long position = slice.position();
+    boolean isRetry =
+        position <= records.get(0).offset() && (firstAttempt > 1 || firstFailures > 0);
+    return isRetry || (position <= lastCalledOffset && call.store().isPresent());
+  }
+
+  /** Calls the handler. Returns its failure, or null. */
+  private @Nullable Failed handle(Running current, LongPredicate mayHandle) {
+    Throwable thrown;
+    try {
+      call.handling().handler().handle(current.batch);
+      thrown = writes.givenUp();
+    } catch (Throwable e) {
+      thrown = e;
     } finally {
       MDC.clear(); // The entries describe this call's records only.
     }
+    if (thrown == null) {
+      return null;
+    }
+    RetryLaterException later = findRetryLater(thrown);
+    if (later == null) {
+      HandlerWrites.Wait wait = writes.oldestWait();
+      later =
+          faults(current.batch)
+              .ofHandler(thrown, wait == null ? null : wait.logId(), writes.hasWaitedLong());
+    }
+    long now = call.nowNanos();
+    boolean isReleasing = slice.isRetired() || !mayHandle.test(now);
+    boolean mayRetry = later != null || mayRetry(thrown);
+    return new Failed(current.batch, ownNanos(current, now), thrown, mayRetry, later, isReleasing);
   }
 
-  /** Moves the slice past a successful call, unless the call was abandoned. */
-  private boolean tryAdvance(SliceBatch batch, long sinceNanos, long nextOffset) {
+  private WriteFaults faults(SliceBatch batch) {
+    int failures = batch.firstOffset() == records.get(0).offset() ? firstFailures : 0;
+    return new WriteFaults(
+        Duration.ofNanos(Timings.WRITE_BACKOFF.delayNanos(failures)), writes.hasLostProducer());
+  }
+
+  /** Records the end of a call, and settles calls. Returns false if the call was abandoned. */
+  private boolean tryEnd(
+      Running current, long nextOffset, @Nullable Failed thrown, IntConsumer onHandled) {
+    int settled;
     lock.lock();
     try {
       running = null;
@@ -142,12 +226,75 @@ final class Delivery {
       if (isAbandoned) {
         return false;
       }
-      slice.batchLimit.callSucceeded(batch.size(), call.nowNanos() - sinceNanos);
-      slice.batchHandled(batch.lastOffset(), nextOffset);
-      return true;
+      long nanos = ownNanos(current, call.nowNanos());
+      unsettled.add(new Ended(current.batch, nanos, nextOffset, writes.count(), thrown));
+      settled = settleLocked();
     } finally {
       lock.unlock();
     }
+    if (settled > 0) {
+      onHandled.accept(settled);
+    }
+    return true;
+  }
+
+  /** Moves the slice past the calls that have settled, and returns the number of their records. */
+  int settle() {
+    if (writes.count() == 0) {
+      return 0;
+    }
+    lock.lock();
+    try {
+      return isAbandoned ? 0 : settleLocked();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private int settleLocked() {
+    int settled = 0;
+    for (Ended next = unsettled.peek(); next != null && hasSucceeded(next); ) {
+      slice.batchLimit.callSucceeded(next.batch.size(), next.nanos);
+      slice.batchHandled(next.batch.lastOffset(), next.nextOffset);
+      settled += next.batch.size();
+      unsettled.remove();
+      next = unsettled.peek();
+    }
+    return settled;
+  }
+
+  private boolean hasSucceeded(Ended ended) {
+    return ended.thrown == null && writes.haveSucceededBefore(ended.writesEnd);
+  }
+
+  /**
+   * Ends the delivery, which then never advances the slice again. Returns the failure of the first
+   * call that has not settled, or null if it has none so far.
+   */
+  @Nullable Failed end() {
+    Ended first;
+    lock.lock();
+    try {
+      isAbandoned = true;
+      first = unsettled.peek();
+    } finally {
+      lock.unlock();
+    }
+    writes.release();
+    if (first == null) {
+      return null;
+    }
+    HandlerWrites.Failure write = writes.failureBefore(first.writesEnd);
+    Failed thrown = first.thrown;
+    if (write == null || (thrown != null && findRetryLater(thrown.cause) != null)) {
+      return thrown;
+    }
+    RetryLaterException later = faults(first.batch).ofWrite(write.logId(), write.cause());
+    if (later == null && thrown != null) {
+      return thrown;
+    }
+    boolean mayRetry = later != null || mayRetry(write.cause());
+    return new Failed(first.batch, first.nanos, write.cause(), mayRetry, later, slice.isRetired());
   }
 
   static @Nullable RetryLaterException findRetryLater(Throwable thrown) {
@@ -163,6 +310,21 @@ final class Delivery {
       return call.options().retryIf().test(failure);
     } catch (Throwable e) {
       return true; // a faulty predicate must not send the record to the dead-letter log
+    }
+  }
+
+  /**
+   * Returns for how long a call has been running, without the time in which writes were pending.
+   */
+  long ownNanos(Running current, long nowNanos) {
+    return nowNanos - current.sinceNanos - (writes.waitedNanos() - current.waitedNanos);
+  }
+
+  /** Stops waiting for writes once the slice has been retired for long enough. */
+  void maybeRelease(long nowNanos, boolean isOverdue) {
+    retiredNanos = OptionalLong.of(retiredNanos.orElse(nowNanos));
+    if (isOverdue || nowNanos - retiredNanos.getAsLong() >= Timings.LAST_WRITE_NANOS) {
+      writes.release();
     }
   }
 
@@ -187,18 +349,24 @@ final class Delivery {
   }
 
   boolean hasCalledHandler() {
-    return hasCalledHandler;
+    return lastCalledOffset >= 0;
+  }
+
+  long lastCalledOffset() {
+    return lastCalledOffset;
   }
 
   @Nullable Running running() {
     return running;
   }
 
-  boolean isDone() {
-    return isDone;
+  /** Whether the handler's thread is free again. */
+  boolean hasReturned() {
+    return hasReturned;
   }
 
-  @Nullable Failed failed() {
-    return failed;
+  /** Whether nothing is left to wait for. */
+  boolean isDone() {
+    return hasReturned && (writes.isReleased() || !writes.isPending());
   }
 }

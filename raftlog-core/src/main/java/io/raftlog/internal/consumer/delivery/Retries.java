@@ -183,7 +183,7 @@ public final class Retries {
         || slice.attempts.isLastAttempt(record.offset())) {
       return false;
     }
-    timedOut(slice, new SliceBatch(call, List.of(record), slice));
+    timedOut(slice, new SliceBatch(call, List.of(record), slice, slice.batchFrom(), null));
     return true;
   }
 
@@ -366,8 +366,7 @@ public final class Retries {
    */
   private void deadLetterFailed(Slice slice, String target, Throwable failure) {
     long offset = slice.position();
-    long nanos =
-        Timings.DEAD_LETTER_BACKOFF.delayNanos(slice.attempts.consecutiveFailures(offset) - 1L);
+    long nanos = Timings.WRITE_BACKOFF.delayNanos(slice.attempts.consecutiveFailures(offset) - 1L);
     slice.attempts.postponed(
         offset,
         ConsumerProblem.at(

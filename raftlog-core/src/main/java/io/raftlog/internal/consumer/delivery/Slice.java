@@ -45,7 +45,7 @@ public final class Slice {
   /** Waits for records, or for a free handler thread. */
   record Idle() implements State {}
 
-  /** The slice's records are being passed to the handler. */
+  /** The slice's records are being passed to the handler, or wait for the handler's writes. */
   record Delivering(Delivery delivery) implements State {}
 
   /** Waits for a backoff, or for the delay of the next record. */
@@ -141,6 +141,9 @@ public final class Slice {
 
   /** The offset of the record whose latest failed attempt was made by a previous owner, or -1. */
   volatile long inheritedFailureOffset = -1;
+
+  /** The pending writes of an earlier delivery that the next record waits for, or null. */
+  @Nullable HandlerWrites awaitedWrites;
 
   /** Whether the slice was retired during a delivery that called the handler. */
   boolean wasLostDuringCall;
@@ -316,7 +319,7 @@ public final class Slice {
     position = next == null ? cursor : next.records().get(0).offset();
   }
 
-  /** Advances past a batch for which the handler has returned. Called on the handler's thread. */
+  /** Advances past a batch whose call has settled. Called under the delivery's lock. */
   void batchHandled(long lastOffset, long nextOffset) {
     batchFrom = lastOffset + 1;
     // Update batchFrom and the confirmed offset before the position. A concurrent commit reads

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.RandomAccess;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Batch}. Thread-safe. */
 final class SliceBatch extends AbstractList<LogRecord>
@@ -19,15 +20,23 @@ final class SliceBatch extends AbstractList<LogRecord>
   private final ConsumeCall call;
   private final List<LogRecord> records;
   private final Slice slice;
+  private final @Nullable HandlerWrites writes;
   private final long from;
   private final long confirmed;
   private volatile long reachedOffset = -1;
 
-  SliceBatch(ConsumeCall call, List<LogRecord> records, Slice slice) {
+  /** Creates a batch. {@code writes} is null if the handler never receives it. */
+  SliceBatch(
+      ConsumeCall call,
+      List<LogRecord> records,
+      Slice slice,
+      long from,
+      @Nullable HandlerWrites writes) {
+    this.writes = writes;
     this.call = call;
     this.records = records;
     this.slice = slice;
-    this.from = slice.batchFrom();
+    this.from = from;
     this.confirmed = slice.claim.confirmedOffset();
   }
 
@@ -73,6 +82,9 @@ final class SliceBatch extends AbstractList<LogRecord>
 
   @Override
   public void reached(LogRecord record) {
+    if (writes != null) {
+      writes.beginRecord(record);
+    }
     reachedOffset = record.offset();
   }
 

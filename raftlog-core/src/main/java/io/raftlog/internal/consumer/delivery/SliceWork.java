@@ -37,6 +37,7 @@ public final class SliceWork {
   private final DueTimes dueTimes;
   private final SliceSteps steps;
   private final UnstoredReleases unstoredReleases;
+  private final UnsettledDeliveries unsettled = new UnsettledDeliveries();
   private long step;
 
   /** Whether the last step has left a slice with records waiting for a thread. */
@@ -95,8 +96,7 @@ public final class SliceWork {
           retries.readFailed(slice, readFailure);
         }
       }
-      freeThreads -=
-          slice.state() instanceof Slice.Delivering || slice.isWriting(Slice.Write.MARKER) ? 1 : 0;
+      freeThreads -= occupiesThread(slice) ? 1 : 0;
       hasCommitted |=
           (slice.isRetired() || (slice.isCommitDue() && mayCommit)) && steps.tryCommit(slice);
     }
@@ -115,6 +115,12 @@ public final class SliceWork {
     }
     isThreadAwaited = isAnyLeft;
     return freeThreads;
+  }
+
+  private static boolean occupiesThread(Slice slice) {
+    return slice.state() instanceof Slice.Delivering state
+        ? !state.delivery().hasReturned()
+        : slice.isWriting(Slice.Write.MARKER);
   }
 
   private void finishState(Slice slice, long now) {
@@ -166,6 +172,11 @@ public final class SliceWork {
   /** Starts to work on a slice's next record. Returns whether that takes a handler thread. */
   private boolean tryStart(Slice slice, long now) {
     LogRecord first = slice.firstRecord();
+    slice.awaitedWrites = unsettled.find(slice, first.offset());
+    if (slice.awaitedWrites != null) {
+      steps.waitFor(slice, Timings.RETRY_PAUSE_NANOS);
+      return false;
+    }
     if (!store.permits(slice)) {
       if (store.blocks(slice)) {
         // Put the slice into a waiting state, in which its buffered records can be dropped if
@@ -215,7 +226,7 @@ public final class SliceWork {
   private void deliver(Slice slice, List<LogRecord> records) {
     slice.longWait.reset();
     slice.readyStep = Long.MAX_VALUE;
-    Delivery delivery = new Delivery(call, slice, records);
+    Delivery delivery = new Delivery(call, slice, records, owner::wakeUp);
     LongPredicate isTurnOver = slice.turns.endOfDelivery(call.nowNanos());
     slice.enter(new Slice.Delivering(delivery));
     call.ports()
@@ -238,8 +249,8 @@ public final class SliceWork {
   }
 
   /**
-   * Counts handled records, on the handler's thread. Wakes the consumer only if the delivery
-   * continues, because its end wakes the consumer anyway.
+   * Counts handled records, on any thread. Wakes the consumer only if the delivery continues,
+   * because its end wakes the consumer anyway.
    */
   private void handled(Slice slice, int records, boolean mayContinue) {
     handled.add(records);
@@ -252,34 +263,40 @@ public final class SliceWork {
   }
 
   private void watch(Slice slice, Delivery delivery, long now) {
-    if (delivery.isDone() || (slice.isRetired() && !delivery.hasThread())) {
-      Delivery.Failed failed = delivery.failed();
-      if (failed != null && failed.wasReleasing()) {
-        slice.retire(Slice.RetireReason.LOST);
-      }
-      delivered(
-          slice,
-          delivery,
-          () -> {
-            if (failed != null) {
-              retries.onHandlerFailure(slice, failed);
-            }
-          });
-      return;
+    if (slice.isRetired()) {
+      delivery.maybeRelease(now, owner.isCloseOverdue());
     }
+    // Look before settling, so that no call can settle after this step has ended the delivery.
+    boolean isDone = delivery.isDone() || (slice.isRetired() && !delivery.hasThread());
     Delivery.Running running = delivery.running();
-    if (running == null) {
-      return;
+    boolean waitsForWrites = delivery.writes.isPending();
+    int settled = delivery.settle();
+    if (settled > 0) {
+      handled(slice, settled, false);
     }
-    long nanos = now - running.sinceNanos();
+    if (isDone) {
+      delivered(slice, delivery, () -> {});
+    } else if (running != null) {
+      watch(slice, delivery, running, waitsForWrites, now);
+    }
+  }
+
+  private void watch(
+      Slice slice, Delivery delivery, Delivery.Running running, boolean waitsForWrites, long now) {
+    long nanos = delivery.ownNanos(running, now);
     boolean isTimedOut =
-        call.options().handlerTimeout().filter(limit -> nanos >= limit.toNanos()).isPresent();
+        !waitsForWrites
+            && call.options()
+                .handlerTimeout()
+                .filter(limit -> nanos >= limit.toNanos())
+                .isPresent();
     // Stop waiting for the handler when the close is overdue, or when the call hangs and the slice
     // is fenced. Otherwise a skip, a seek or a close could not free a slice whose handler never
     // returns.
     boolean isUnwanted =
         slice.isRetired()
-            && (owner.isCloseOverdue() || (nanos >= Timings.HUNG_NANOS && slice.isFenced()));
+            && (owner.isCloseOverdue()
+                || (now - running.sinceNanos() >= Timings.HUNG_NANOS && slice.isFenced()));
     if (isTimedOut && delivery.tryAbandon(running, true)) {
       fitness.abandoned.add(delivery, running);
       delivered(slice, delivery, () -> retries.timedOut(slice, running.batch()));
@@ -295,8 +312,15 @@ public final class SliceWork {
   /**
    * Ends a delivery. If its first record was suspected of causing a crash, the outcome is stored in
    * an attempt marker before the slice's next record is delivered.
+   *
+   * @param countAbandonedCall runs unless a call before the abandoned call has failed
    */
-  private void delivered(Slice slice, Delivery delivery, Runnable countFailure) {
+  private void delivered(Slice slice, Delivery delivery, Runnable countAbandonedCall) {
+    Delivery.Failed failed = delivery.end();
+    if (failed != null && failed.wasReleasing()) {
+      slice.retire(Slice.RetireReason.LOST);
+    }
+    unsettled.maybeAdd(slice, delivery);
     long first = slice.firstRecord().offset();
     boolean hasAdvanced = slice.position() > first;
     boolean wasSuspect = slice.attempts.isSuspect(first);
@@ -306,7 +330,11 @@ public final class SliceWork {
     if (hasAdvanced) {
       fitness.succeeded();
     }
-    countFailure.run();
+    if (failed == null) {
+      countAbandonedCall.run();
+    } else {
+      retries.onHandlerFailure(slice, failed);
+    }
     // If the record has no attempts left, start the dead-letter write now, even if the slice is
     // being released. Otherwise each new owner would make one more attempt.
     boolean isDeadLetter = slice.hasRecords() && retries.tryDeadLetter(slice, slice.firstRecord());

@@ -34,6 +34,10 @@ public final class Stalls {
       return null;
     }
     ConsumerProblem failure = slice.attempts.problem(slice.position());
+    ConsumerProblem write = ofWrites(slice, nowNanos);
+    if (write != null && (write.isBlocking() || failure == null || !failure.isBlocking())) {
+      return write;
+    }
     if (failure != null) {
       OptionalLong dueMillis = slice.longWait.dueMillis();
       return dueMillis.isPresent() ? failure.waitingUntil(dueMillis.getAsLong()) : failure;
@@ -44,6 +48,23 @@ public final class Stalls {
     return slice.attempts.isExamining(slice.position())
         ? ConsumerProblem.examining(slice.index)
         : slice.claim.keys.problem();
+  }
+
+  /** Returns the problem of a slice that has waited for its handler's write, or null. */
+  private static @Nullable ConsumerProblem ofWrites(Slice slice, long nowNanos) {
+    HandlerWrites writes =
+        slice.state() instanceof Slice.Delivering state
+            ? state.delivery().writes
+            : slice.awaitedWrites;
+    HandlerWrites.Wait wait = writes == null ? null : writes.oldestWait();
+    if (wait == null || nowNanos - wait.sinceNanos() < Timings.WRITE_NANOS) {
+      return null;
+    }
+    return ConsumerProblem.retryLater(
+        slice.position(),
+        "the handler's write to log %s has no outcome yet; check the leader and the disks of that log"
+            .formatted(wait.logId()),
+        nowNanos - wait.sinceNanos() >= Timings.SLOW_NANOS);
   }
 
   /** Returns the class of the root cause of a record's last failed attempt, or an empty string. */
@@ -58,10 +79,12 @@ public final class Stalls {
   }
 
   static @Nullable SliceBatch hungBatch(Slice slice, ConsumeOptions options, long nowNanos) {
-    Delivery.Running call =
-        slice.state() instanceof Slice.Delivering state ? state.delivery().running() : null;
+    if (!(slice.state() instanceof Slice.Delivering state)) {
+      return null;
+    }
+    Delivery.Running call = state.delivery().running();
     return call != null
-            && nowNanos - call.sinceNanos() >= Timings.HUNG_NANOS
+            && state.delivery().ownNanos(call, nowNanos) >= Timings.HUNG_NANOS
             && options.handlerTimeout().isEmpty()
         ? call.batch()
         : null;

@@ -5,7 +5,7 @@ import io.raftlog.AppendResult;
 import io.raftlog.NodeClosedException;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.format.entry.RecordBodies;
-import java.util.concurrent.CompletableFuture;
+import io.raftlog.internal.shared.writes.StoredFuture;
 import java.util.function.Supplier;
 
 /** Receives the outcome of one append of records, on the callback executor. */
@@ -41,8 +41,13 @@ public interface AppendCaller {
   }
 
   /** A caller that completes a future. */
-  static AppendCaller completing(CompletableFuture<AppendResult> future) {
+  static AppendCaller completing(StoredFuture<AppendResult> future) {
     return new AppendCaller() {
+      @Override
+      public void stored() {
+        future.markStored();
+      }
+
       @Override
       public void succeeded(AppendResult result) {
         future.complete(result);

@@ -1,6 +1,6 @@
 package io.raftlog.internal.replica.memory;
 
-import io.raftlog.internal.support.BargingLock;
+import io.raftlog.internal.shared.BargingLock;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 

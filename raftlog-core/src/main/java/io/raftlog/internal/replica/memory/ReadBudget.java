@@ -1,7 +1,7 @@
 package io.raftlog.internal.replica.memory;
 
 import io.raftlog.LogRecord;
-import io.raftlog.internal.support.BargingLock;
+import io.raftlog.internal.shared.BargingLock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 package io.raftlog.internal.replica.tables;
 
-import io.raftlog.internal.support.BargingLock;
+import io.raftlog.internal.shared.BargingLock;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;

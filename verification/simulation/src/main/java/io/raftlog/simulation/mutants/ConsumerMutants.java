@@ -16,8 +16,8 @@ public final class ConsumerMutants {
                   "a consumer commits before its handler has returned",
                   "a crash in the handler loses the record",
                   DELIVERY,
-                  "running = new Running(batch, now);",
-                  "running = new Running(batch, now); slice.batchHandled(batch.firstOffset(), batch.firstOffset() + 1);"),
+                  "running = current;",
+                  "running = current; slice.batchHandled(batch.firstOffset(), batch.firstOffset() + 1);"),
               Mutant.of(
                   "a consumer commits what it has only read",
                   "records that wait for a thread are lost",

@@ -14,16 +14,16 @@ public final class LifecycleMutants {
                   "log.api.drop(failure);",
                   ""),
               Mutant.of(
-                  "a closing node does not wait for held appends",
+                  "a closing node does not flush",
                   "an append that follows consume is missing from the log",
                   "node/Node.java",
-                  "logs.all().forEach(log -> log.awaitHeldAppends(beganNanos));",
+                  "flush.await(cause, threads.timer.nowNanos(), RaftLogClient.DEFAULT_CLOSE_TIMEOUT.toNanos());",
                   ""),
               Mutant.of(
                   "a closing client does not flush",
                   "the last appends are missing from the log",
                   "node/Client.java",
-                  "new ClientFlush(id, link, runtime, timeout)\n        .run(cause, () -> logs.values().forEach(log -> log.api().releaseProducers()));",
+                  "() -> flush(cause),",
                   ""))
           .map(Mutant::andRunsClients)
           .toList();

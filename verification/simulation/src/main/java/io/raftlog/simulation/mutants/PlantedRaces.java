@@ -81,7 +81,7 @@ public final class PlantedRaces {
               "flushCoversEarlierAppends",
               "a flush does not wait for the future of an append",
               "the flush completes before an earlier append",
-              "handles/AppendOutcomes.java",
+              "shared/writes/Write.java",
               "return decided.isDone() && future.isDone();",
               "return decided.isDone();"),
           race(
@@ -130,7 +130,7 @@ public final class PlantedRaces {
               "bargingThreadsExcludeEachOther",
               "a barging thread stops waiting after one attempt",
               "two threads run under one lock",
-              "support/BargingLock.java",
+              "shared/BargingLock.java",
               "while (!isLocked)",
               "if (!isLocked)"),
           race(

@@ -1,6 +1,5 @@
-package io.raftlog.internal.support;
+package io.raftlog.internal.shared;
 
-import io.raftlog.internal.shared.NonBlockingThread;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 

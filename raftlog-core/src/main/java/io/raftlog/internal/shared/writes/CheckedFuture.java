@@ -1,8 +1,10 @@
-package io.raftlog.internal.support;
+package io.raftlog.internal.shared.writes;
 
-import io.raftlog.BackpressureException;
+import io.raftlog.Failure;
 import io.raftlog.internal.shared.ModuleWaits;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -12,6 +14,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,14 +22,20 @@ import org.jspecify.annotations.Nullable;
  * receives its failure. A callback that runs only after a success, as with {@code thenAccept}, is
  * no check, but checking the stage that it returns is. Thread-safe.
  *
+ * <p>The future of a handler's write also reports how the handler may have <i>recovered</i> from a
+ * failure: a wait has thrown, or the stage of {@code handle} or {@code exceptionally} has
+ * succeeded.
+ *
  * @param <T> the type of the result
  */
-public final class CheckedFuture<T> extends CompletableFuture<T> {
+public final class CheckedFuture<T extends @Nullable Object> extends CompletableFuture<T> {
   private final Runnable onCheck;
+  private final HandlerScope.@Nullable Entry entry;
 
   /** Creates a future that runs {@code onCheck} at each check, on the checking thread. */
-  public CheckedFuture(Runnable onCheck) {
+  CheckedFuture(Runnable onCheck, HandlerScope.@Nullable Entry entry) {
     this.onCheck = onCheck;
+    this.entry = entry;
   }
 
   /** Adds one of raftlog's own callbacks to any future. This is not a check. */
@@ -46,27 +55,66 @@ public final class CheckedFuture<T> extends CompletableFuture<T> {
     return super.handle(action);
   }
 
-  /** See {@link Futures#isRejected}. Counts as a check only if the result is true. */
-  boolean isRejected() {
-    if (!super.isCompletedExceptionally()) {
-      return false;
-    }
-    boolean isRejected = Futures.cause(failure()) instanceof BackpressureException;
-    if (isRejected) {
-      onCheck.run();
-    }
-    return isRejected;
+  /**
+   * Returns a stage with a mapped result, and with the future's own failure, which is not wrapped.
+   * This is not a check, but checking the stage is.
+   */
+  public static <T, U> CompletableFuture<U> map(CompletableFuture<T> future, Function<T, U> map) {
+    CompletableFuture<U> stage = future.newIncompleteFuture();
+    CompletableFuture<U> mapped = future.thenApply(map);
+    observe(
+        mapped,
+        thrown -> {
+          if (thrown == null) {
+            stage.complete(mapped.getNow(null));
+          } else {
+            stage.completeExceptionally(Failure.of(thrown).cause());
+          }
+        });
+    return stage;
   }
 
-  private Throwable failure() {
-    CompletableFuture<Throwable> failure = new CompletableFuture<>();
-    var unused = super.handle((value, thrown) -> failure.complete(thrown));
+  /** Returns the failure of any future, or null if it has none so far. This is not a check. */
+  public static @Nullable Throwable failureOf(CompletableFuture<?> future) {
+    boolean hasFailed =
+        future instanceof CheckedFuture<?> checked
+            ? checked.hasFailed()
+            : future.isCompletedExceptionally();
+    if (!hasFailed) {
+      return null;
+    }
+    CompletableFuture<@Nullable Throwable> failure = new CompletableFuture<>();
+    observe(future, failure::complete);
     return ModuleWaits.join(failure);
+  }
+
+  private boolean hasFailed() {
+    return super.isCompletedExceptionally();
+  }
+
+  /** Reports that the calling thread receives this future's failure. */
+  void onThrown(Throwable cause) {
+    onCheck.run();
+    if (entry != null) {
+      entry.thrown(cause);
+    }
+  }
+
+  /** Adds a stage that can replace this future's failure with a value. */
+  private <U> CompletableFuture<U> recovering(Supplier<CompletableFuture<U>> addStage) {
+    onCheck.run();
+    CompletableFuture<U> stage = addStage.get();
+    HandlerScope.Entry write = entry;
+    if (write != null) {
+      write.recoveryBegan();
+      observe(stage, thrown -> write.recoveryEnded(thrown == null ? failureOf(this) : null));
+    }
+    return stage;
   }
 
   @Override
   public <U> CompletableFuture<U> newIncompleteFuture() {
-    return new CheckedFuture<>(onCheck);
+    return new CheckedFuture<>(onCheck, entry);
   }
 
   @Override
@@ -80,8 +128,7 @@ public final class CheckedFuture<T> extends CompletableFuture<T> {
 
   @Override
   public T getNow(T valueIfAbsent) {
-    var unused = isCompletedExceptionally();
-    return super.getNow(valueIfAbsent);
+    return hasFailed() ? join() : super.getNow(valueIfAbsent);
   }
 
   /** Overrides {@code Future.exceptionNow} on Java 19 and later. */
@@ -90,26 +137,41 @@ public final class CheckedFuture<T> extends CompletableFuture<T> {
     if (!isCompletedExceptionally() || isCancelled()) {
       throw new IllegalStateException("the future has not failed");
     }
-    return Futures.cause(failure());
+    return Failure.of(Objects.requireNonNull(failureOf(this))).cause();
   }
 
   @Override
   public T get() throws InterruptedException, ExecutionException {
     onCheck.run();
-    return super.get();
+    try {
+      return super.get();
+    } catch (ExecutionException e) {
+      onThrown(e);
+      throw e;
+    }
   }
 
   @Override
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
     onCheck.run();
-    return super.get(timeout, unit);
+    try {
+      return super.get(timeout, unit);
+    } catch (ExecutionException e) {
+      onThrown(e);
+      throw e;
+    }
   }
 
   @Override
   public T join() {
     onCheck.run();
-    return super.join();
+    try {
+      return super.join();
+    } catch (CompletionException e) {
+      onThrown(e);
+      throw e;
+    }
   }
 
   @Override
@@ -136,62 +198,53 @@ public final class CheckedFuture<T> extends CompletableFuture<T> {
 
   @Override
   public <U> CompletableFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> action) {
-    onCheck.run();
-    return super.handle(action);
+    return recovering(() -> super.handle(action));
   }
 
   @Override
   public <U> CompletableFuture<U> handleAsync(
       BiFunction<? super T, Throwable, ? extends U> action) {
-    onCheck.run();
-    return super.handleAsync(action);
+    return recovering(() -> super.handleAsync(action));
   }
 
   @Override
   public <U> CompletableFuture<U> handleAsync(
       BiFunction<? super T, Throwable, ? extends U> action, Executor executor) {
-    onCheck.run();
-    return super.handleAsync(action, executor);
+    return recovering(() -> super.handleAsync(action, executor));
   }
 
   @Override
   public CompletableFuture<T> exceptionally(Function<Throwable, ? extends T> action) {
-    onCheck.run();
-    return super.exceptionally(action);
+    return recovering(() -> super.exceptionally(action));
   }
 
   @Override
   public CompletableFuture<T> exceptionallyAsync(Function<Throwable, ? extends T> action) {
-    onCheck.run();
-    return super.exceptionallyAsync(action);
+    return recovering(() -> super.exceptionallyAsync(action));
   }
 
   @Override
   public CompletableFuture<T> exceptionallyAsync(
       Function<Throwable, ? extends T> action, Executor executor) {
-    onCheck.run();
-    return super.exceptionallyAsync(action, executor);
+    return recovering(() -> super.exceptionallyAsync(action, executor));
   }
 
   @Override
   public CompletableFuture<T> exceptionallyCompose(
       Function<Throwable, ? extends CompletionStage<T>> action) {
-    onCheck.run();
-    return super.exceptionallyCompose(action);
+    return recovering(() -> super.exceptionallyCompose(action));
   }
 
   @Override
   public CompletableFuture<T> exceptionallyComposeAsync(
       Function<Throwable, ? extends CompletionStage<T>> action) {
-    onCheck.run();
-    return super.exceptionallyComposeAsync(action);
+    return recovering(() -> super.exceptionallyComposeAsync(action));
   }
 
   @Override
   public CompletableFuture<T> exceptionallyComposeAsync(
       Function<Throwable, ? extends CompletionStage<T>> action, Executor executor) {
-    onCheck.run();
-    return super.exceptionallyComposeAsync(action, executor);
+    return recovering(() -> super.exceptionallyComposeAsync(action, executor));
   }
 
   /** Called when another future adopts this one's outcome, as in {@code thenCompose}. */

@@ -1,0 +1,415 @@
+package io.raftlog.internal.consumer.delivery;
+
+import io.raftlog.BackpressureException;
+import io.raftlog.LogRecord;
+import io.raftlog.RetryLaterException;
+import io.raftlog.SequenceReusedException;
+import io.raftlog.internal.consumer.call.Timings;
+import io.raftlog.internal.shared.BargingLock;
+import io.raftlog.internal.shared.Causes;
+import io.raftlog.internal.shared.writes.HandlerScope;
+import io.raftlog.internal.shared.writes.WriteOrder;
+import io.raftlog.internal.support.TaskTimer;
+import java.time.Duration;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes that the handler calls of one {@link Delivery} have begun, numbered from 0 in their
+ * order. A write is <i>pending</i> until it has an outcome, and after a failure until the callbacks
+ * that may recover from it have run. {@link ResultOrder} decides which writes must wait.
+ * Thread-safe.
+ */
+final class HandlerWrites extends HandlerScope {
+  /** A write, or a wait of the handler's thread. Guarded by the lock. */
+  private final class Tracked implements Entry {
+    final long number;
+    final String logId;
+    final @Nullable WriteOrder order;
+    final BooleanSupplier isChecked;
+    final long sinceNanos = timer.nowNanos();
+
+    /** The number of the first write of the record or batch to which this write belongs. */
+    final long firstOfRecord;
+
+    boolean isDecided;
+    boolean isRecovered;
+    int recoveries;
+    @Nullable Throwable failure;
+
+    Tracked(long number, String logId, @Nullable WriteOrder order, BooleanSupplier isChecked) {
+      this.number = number;
+      this.logId = logId;
+      this.order = order;
+      this.isChecked = isChecked;
+      this.firstOfRecord = results.firstOfRecord();
+    }
+
+    @Override
+    public @Nullable Throwable earlierFailure() {
+      return hasFailures ? findEarlierFailure(this) : null;
+    }
+
+    @Override
+    public void decided(@Nullable Throwable cause) {
+      update(
+          this,
+          () -> {
+            isDecided = true;
+            failure = cause;
+            hasWaitedLong |= timer.nowNanos() - sinceNanos >= Timings.WRITE_NANOS;
+            hasLostProducer |=
+                cause instanceof SequenceReusedException
+                    && order != null
+                    && order.kind() == WriteOrder.Kind.PRODUCER;
+          });
+    }
+
+    @Override
+    public void thrown(Throwable cause) {
+      if (HandlerWrites.this.equals(current())) {
+        update(this, () -> maybeRecover(cause));
+      }
+    }
+
+    @Override
+    public void recoveryBegan() {
+      update(this, () -> recoveries++);
+    }
+
+    @Override
+    public void recoveryEnded(@Nullable Throwable replaced) {
+      update(
+          this,
+          () -> {
+            recoveries--;
+            maybeRecover(replaced);
+          });
+    }
+
+    /** Another exception, such as the timeout of a wait, does not show the write's failure. */
+    private void maybeRecover(@Nullable Throwable seen) {
+      isRecovered |= seen != null && Causes.of(seen).anyMatch(cause -> cause.equals(failure));
+    }
+  }
+
+  /** A write's failure from which the handler has not recovered. */
+  record Failure(String logId, Throwable cause) {}
+
+  /** The log for which the oldest pending write waits, and since when. */
+  record Wait(String logId, long sinceNanos) {}
+
+  /** What the handler's thread waits for. */
+  private record Waiter(BooleanSupplier isOver, CompletableFuture<Boolean> ended) {}
+
+  private final TaskTimer timer;
+  private final Runnable onIdle;
+  private final ReentrantLock lock = new BargingLock();
+  private final ResultOrder results;
+  private final NavigableMap<Long, Tracked> pending = new TreeMap<>();
+  private final NavigableMap<Long, Tracked> failed = new TreeMap<>();
+  private @Nullable Waiter waiter;
+  private long pendingSinceNanos;
+  private long pastWaitNanos;
+  private int attempt;
+
+  private volatile long count;
+  private volatile boolean hasFailures;
+  private volatile boolean hasWaitedLong;
+  private volatile boolean hasLostProducer;
+  private volatile boolean isReleased;
+
+  /** Why a wait of the handler's thread has ended early, which leaves its call incomplete. */
+  private volatile @Nullable RetryLaterException givenUp;
+
+  /**
+   * Creates the writes of a delivery.
+   *
+   * @param hasTotalOrder whether all records count as one key, as in a group with one slice
+   * @param onIdle runs whenever the last pending write ends
+   */
+  HandlerWrites(TaskTimer timer, boolean hasTotalOrder, Runnable onIdle) {
+    this.timer = timer;
+    this.onIdle = onIdle;
+    this.results = new ResultOrder(hasTotalOrder, this::isPending);
+  }
+
+  /** Begins a handler call, unless a write has failed or the records must wait for a write. */
+  boolean tryBeginCall(List<LogRecord> records, int callAttempt) {
+    attempt = callAttempt;
+    if (count == 0) {
+      // No other thread knows this object before the first write.
+      results.begin(records, 0);
+      return true;
+    }
+    lock.lock();
+    try {
+      if (!failed.isEmpty() || results.mustWait(records, count)) {
+        return false;
+      }
+      results.begin(records, count);
+      hasWaitedLong = false;
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Gives one record of the running call's batch the order of a call of its own. May block. */
+  void beginRecord(LogRecord record) {
+    List<LogRecord> records = List.of(record);
+    long end = count;
+    if (end > 0 && locked(() -> results.mustWait(records, end))) {
+      await(() -> !isPending(0, end));
+    }
+    lock.lock();
+    try {
+      results.begin(records, end);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public int attempt() {
+    return attempt;
+  }
+
+  @Override
+  protected Entry add(String logId, @Nullable WriteOrder order, BooleanSupplier isChecked) {
+    Tracked write;
+    ResultOrder.Range earlier;
+    lock.lock();
+    try {
+      WriteOrder actual = order == null ? null : results.orderOf(order);
+      write = new Tracked(count, logId, actual, isChecked);
+      count = write.number + 1;
+      earlier = actual == null ? null : results.add(write.number, logId, actual);
+      file(write);
+    } finally {
+      lock.unlock();
+    }
+    try {
+      if (earlier != null) {
+        await(() -> !isPending(earlier.from(), earlier.to()));
+      }
+    } catch (RuntimeException e) {
+      write.decided(null);
+      throw e;
+    }
+    return write;
+  }
+
+  private @Nullable Throwable findEarlierFailure(Tracked write) {
+    lock.lock();
+    try {
+      return failed.headMap(write.number).values().stream()
+          .filter(earlier -> earlier.number < write.firstOfRecord || holdsBack(earlier, write))
+          .map(earlier -> Objects.requireNonNull(earlier.failure))
+          .findFirst()
+          .orElse(null);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private static boolean holdsBack(Tracked earlier, Tracked write) {
+    // A handler that has seen a rejection may be retrying the record, or shedding load.
+    boolean isSeen =
+        earlier.failure instanceof BackpressureException && earlier.isChecked.getAsBoolean();
+    return !isSeen
+        && earlier.logId.equals(write.logId)
+        && Objects.equals(earlier.order, write.order)
+        && !WriteOrder.NONE.equals(write.order);
+  }
+
+  private void update(Tracked write, Runnable change) {
+    Waiter waiting;
+    boolean hasBecomeIdle;
+    lock.lock();
+    try {
+      change.run();
+      hasBecomeIdle = file(write);
+      waiting = waiter != null && waiter.isOver.getAsBoolean() ? waiter : null;
+    } finally {
+      lock.unlock();
+    }
+    if (waiting != null) {
+      waiting.ended.complete(true);
+    }
+    if (hasBecomeIdle) {
+      onIdle.run();
+    }
+  }
+
+  /** Puts a write where its state belongs. Returns whether it was the last pending write. */
+  private boolean file(Tracked write) {
+    boolean wasIdle = pending.isEmpty();
+    boolean hasFailed = write.failure != null && !write.isRecovered;
+    boolean isPending = !write.isDecided || (hasFailed && write.recoveries > 0);
+    var unused = isPending ? pending.put(write.number, write) : pending.remove(write.number);
+    unused =
+        hasFailed && !isPending ? failed.put(write.number, write) : failed.remove(write.number);
+    hasFailures = !failed.isEmpty();
+    if (wasIdle == pending.isEmpty()) {
+      return false;
+    }
+    long now = timer.nowNanos();
+    pastWaitNanos += wasIdle ? 0 : now - pendingSinceNanos;
+    pendingSinceNanos = now;
+    return !wasIdle;
+  }
+
+  /** Whether a write from one number up to another, exclusive, is pending. Needs the lock. */
+  private boolean isPending(long from, long to) {
+    Long first = pending.ceilingKey(from);
+    return first != null && first < to;
+  }
+
+  /** Blocks the handler's thread until a condition holds, which is tested under the lock. */
+  private void await(BooleanSupplier isOver) {
+    try {
+      while (true) {
+        Waiter next = new Waiter(isOver, new CompletableFuture<>());
+        boolean hasEnded =
+            locked(
+                () -> {
+                  waiter = isOver.getAsBoolean() ? null : next;
+                  return waiter == null;
+                });
+        if (hasEnded) {
+          return;
+        }
+        throwIfReleased();
+        var unused = timer.awaitLock(next.ended, Timings.TICK_NANOS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw giveUp("the handler was interrupted while it waited for its writes");
+    }
+  }
+
+  private boolean locked(BooleanSupplier test) {
+    lock.lock();
+    try {
+      return test.getAsBoolean();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void awaitWrites() {
+    long end = count;
+    if (end > 0) {
+      await(() -> !isPending(0, end));
+    }
+    Failure failure = failureBefore(end);
+    if (failure != null) {
+      throw new CompletionException(failure.cause);
+    }
+    RetryLaterException incomplete = givenUp;
+    if (incomplete != null) {
+      throw incomplete;
+    }
+  }
+
+  /** Ends the waits of the handler's thread, because the slice no longer waits for its writes. */
+  void release() {
+    isReleased = true;
+  }
+
+  boolean isReleased() {
+    return isReleased;
+  }
+
+  @Override
+  public void throwIfReleased() {
+    if (isReleased) {
+      throw giveUp("the slice was released while its handler waited for a log");
+    }
+  }
+
+  private RetryLaterException giveUp(String reason) {
+    RetryLaterException cause = new RetryLaterException(reason, Duration.ZERO);
+    givenUp = cause;
+    return cause;
+  }
+
+  /** Returns why the running call has failed even if its handler returns, or null. */
+  @Nullable RetryLaterException givenUp() {
+    return givenUp;
+  }
+
+  /** Returns the number of the next write. */
+  long count() {
+    return count;
+  }
+
+  /** Whether all writes before the given number have succeeded, or the handler has recovered. */
+  boolean haveSucceededBefore(long number) {
+    return number == 0 || locked(() -> !isPending(0, number) && failed.lowerKey(number) == null);
+  }
+
+  boolean isPending() {
+    return count > 0 && locked(() -> !pending.isEmpty());
+  }
+
+  /** Returns the earliest failure among the writes before a number, or null. */
+  @Nullable Failure failureBefore(long number) {
+    if (!hasFailures) {
+      return null;
+    }
+    lock.lock();
+    try {
+      return failed.headMap(number).values().stream()
+          .map(write -> new Failure(write.logId, Objects.requireNonNull(write.failure)))
+          .findFirst()
+          .orElse(null);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Nullable Wait oldestWait() {
+    lock.lock();
+    try {
+      Tracked oldest = pending.isEmpty() ? null : pending.firstEntry().getValue();
+      return oldest == null ? null : new Wait(oldest.logId, oldest.sinceNanos);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public long waitedNanos() {
+    if (count == 0) {
+      return 0;
+    }
+    lock.lock();
+    try {
+      return pastWaitNanos + (pending.isEmpty() ? 0 : timer.nowNanos() - pendingSinceNanos);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether a write of the running call has taken much longer than a healthy log needs. */
+  boolean hasWaitedLong() {
+    Wait wait = oldestWait();
+    return hasWaitedLong
+        || (wait != null && timer.nowNanos() - wait.sinceNanos >= Timings.WRITE_NANOS);
+  }
+
+  /** Whether a producer has stopped because another writer uses its id. */
+  boolean hasLostProducer() {
+    return hasLostProducer;
+  }
+}

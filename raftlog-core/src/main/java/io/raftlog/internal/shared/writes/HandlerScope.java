@@ -1,0 +1,94 @@
+package io.raftlog.internal.shared.writes;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The call of a consumer group's handler that a thread is running. Every {@link Write} that the
+ * thread begins belongs to that call, and the call's records are committed only when those writes
+ * have an outcome. Thread-safe.
+ */
+public abstract class HandlerScope {
+  private static final ThreadLocal<@Nullable HandlerScope> CURRENT = new ThreadLocal<>();
+
+  /** What a handler's call learns about one of its writes. Any thread may call these methods. */
+  public interface Entry {
+    /** Returns the failure of an earlier write that this write must not overtake, or null. */
+    @Nullable Throwable earlierFailure();
+
+    /** Reports the write's outcome: its failure, or null. */
+    void decided(@Nullable Throwable failure);
+
+    /** Reports that a wait for the write's future has thrown on the calling thread. */
+    void thrown(Throwable cause);
+
+    /** Reports a callback that may replace the write's failure with a value. */
+    void recoveryBegan();
+
+    /** Reports that such a callback has ended, and the failure that it has replaced, or null. */
+    void recoveryEnded(@Nullable Throwable replaced);
+  }
+
+  /** Returns the calling thread's scope; null unless the thread is running a handler. */
+  public static @Nullable HandlerScope current() {
+    return CURRENT.get();
+  }
+
+  /** Sets the calling thread's scope, and returns the previous one, which the caller restores. */
+  public static @Nullable HandlerScope replace(@Nullable HandlerScope scope) {
+    HandlerScope previous = CURRENT.get();
+    if (scope != null || previous != null) {
+      CURRENT.set(scope);
+    }
+    return previous;
+  }
+
+  /** Runs raftlog's own work, whose writes belong to no handler, on the calling thread. */
+  public static <T extends @Nullable Object> T outside(Supplier<T> work) {
+    HandlerScope scope = replace(null);
+    try {
+      return work.get();
+    } finally {
+      var unused = replace(scope);
+    }
+  }
+
+  /**
+   * Records that the calling thread waits for a log, if the thread is running a handler. The
+   * consumer's status then names the log, and the handler's timeout pauses.
+   *
+   * @return the action that ends the wait
+   */
+  public static Runnable beginWait(String logId) {
+    HandlerScope scope = current();
+    if (scope == null) {
+      return () -> {};
+    }
+    Entry wait = scope.add(logId, null, () -> true);
+    return () -> wait.decided(null);
+  }
+
+  /** See {@link io.raftlog.ConsumeHandler#attempt}. */
+  public abstract int attempt();
+
+  /**
+   * Adds a write, and waits for the earlier writes that it must follow.
+   *
+   * @param order null for a wait that appends nothing
+   * @param isChecked tells whether the handler has checked the write's future
+   */
+  protected abstract Entry add(String logId, @Nullable WriteOrder order, BooleanSupplier isChecked);
+
+  /** Ends a wait of the handler's thread with an exception, if the slice is being given up. */
+  public abstract void throwIfReleased();
+
+  /**
+   * Waits until all writes so far have an outcome, and throws the first failure from which the
+   * handler has not recovered.
+   */
+  public abstract void awaitWrites();
+
+  /** Returns for how long writes have been pending, which is not the handler's own time. */
+  public abstract long waitedNanos();
+}
