@@ -200,7 +200,10 @@ final class ElasticCluster implements AutoCloseable {
   public void close() {
     clients.values().forEach(ServedCluster::closeAfterTest);
     nodes.values().stream()
-        .map(node -> CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
+        .map(
+            node ->
+                CompletableFuture.runAsync(
+                    () -> ServedCluster.closeNow(node), task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
   }

@@ -4,6 +4,7 @@ import static io.raftlog.TestCluster.SOON;
 import static io.raftlog.TestCluster.get;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.ClientDialer;
@@ -130,10 +131,15 @@ final class ServedCluster implements AutoCloseable {
     nodes.values().stream()
         .map(
             node ->
-                CompletableFuture.runAsync(
-                    () -> closeAfterTest(node), task -> new Thread(task).start()))
+                CompletableFuture.runAsync(() -> closeNow(node), task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
+  }
+
+  /** Closes a node without waiting for the appends that a test has left behind. */
+  static void closeNow(RaftLogNode node) {
+    NodeInternals.of(node).abandonWrites();
+    node.close();
   }
 
   static void closeAfterTest(RaftLogs instance) {

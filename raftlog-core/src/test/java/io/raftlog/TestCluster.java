@@ -170,7 +170,7 @@ final class TestCluster implements AutoCloseable {
   void kill(String id) {
     network.isolate(id);
     disk(id).crash();
-    ServedCluster.closeAfterTest(nodes.remove(id));
+    ServedCluster.closeNow(nodes.remove(id));
     closeClient(id);
   }
 
@@ -361,7 +361,7 @@ final class TestCluster implements AutoCloseable {
             .map(
                 node ->
                     CompletableFuture.runAsync(
-                        () -> ServedCluster.closeAfterTest(node), TestCluster::onThread))
+                        () -> ServedCluster.closeNow(node), TestCluster::onThread))
             .toArray(CompletableFuture[]::new);
     CompletableFuture.allOf(closing).join();
     nodes.clear();

@@ -16,6 +16,7 @@ import io.raftlog.RaftLogs;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.shared.ModuleWaits;
+import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.Transport;
@@ -221,7 +222,7 @@ public final class TestCluster implements AutoCloseable {
   public void kill(RaftLogNode node) {
     host(node).transport().close();
     host(node).endpoint().close();
-    closeQuietly(node);
+    closeNow(node);
   }
 
   /**
@@ -473,7 +474,12 @@ public final class TestCluster implements AutoCloseable {
   public void close() {
     closed = true;
     clients.forEach(TestCluster::closeQuietly);
-    hosts.values().forEach(host -> closeQuietly(host.node()));
+    hosts.values().forEach(host -> closeNow(host.node()));
+  }
+
+  private static void closeNow(RaftLogNode node) {
+    NodeInternals.of(node).abandonWrites();
+    node.close();
   }
 
   private static void closeQuietly(RaftLogs instance) {

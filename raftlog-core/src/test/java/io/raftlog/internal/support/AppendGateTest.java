@@ -108,7 +108,7 @@ class AppendGateTest {
 
     barrier.complete(null);
 
-    assertThat(held).allMatch(Futures::isRejected);
+    assertThat(held).allMatch(call -> Futures.failureOf(call) instanceof BackpressureException);
     assertThat(gate.isOpen()).isTrue();
   }
 

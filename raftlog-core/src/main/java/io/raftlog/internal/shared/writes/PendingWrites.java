@@ -42,6 +42,7 @@ public final class PendingWrites {
   private final AtomicInteger registrations = new AtomicInteger();
   private volatile @Nullable RaftLogException rejection;
   private volatile boolean isSealed;
+  private volatile boolean isExempt;
 
   /** Guards the fields below. An included account acquires its own lock first. */
   private final ReentrantLock lock = new BargingLock();
@@ -60,7 +61,6 @@ public final class PendingWrites {
   private long reportedUpTo;
   private long lastFailedNumber;
   private @Nullable Throwable lastCause;
-  private boolean isExempt;
 
   /** Creates the account of a node or client. {@code owner} names it in messages. */
   public PendingWrites(String owner) {
@@ -216,13 +216,9 @@ public final class PendingWrites {
 
   /** Keeps every close from waiting for this account's writes, and from reporting them. */
   public void exempt() {
-    lock.lock();
-    try {
-      isExempt = true;
-      reportUpTo(Long.MAX_VALUE);
-    } finally {
-      lock.unlock();
-    }
+    isExempt = true;
+    isSealed = true;
+    reportUpTo(Long.MAX_VALUE);
   }
 
   /**
@@ -247,7 +243,7 @@ public final class PendingWrites {
   }
 
   public boolean hasRegistrations() {
-    return registrations.get() > 0;
+    return !isExempt && registrations.get() > 0;
   }
 
   /** Rejects new writes from now on, so that a busy thread cannot prolong a close. */
@@ -299,10 +295,13 @@ public final class PendingWrites {
 
   /** Counts the undecided writes, including those of included accounts, up to about a limit. */
   private long count(boolean onlyUnchecked, long limit) {
+    if (isExempt) {
+      return 0;
+    }
     long count = busy.stream().mapToLong(account -> account.count(onlyUnchecked, limit)).sum();
     lock.lock();
     try {
-      for (Write<?> each = newest; each != null && !isExempt && count < limit; each = each.older) {
+      for (Write<?> each = newest; each != null && count < limit; each = each.older) {
         boolean isChecked = each.isChecked() || each.number <= reportedUpTo;
         count += each.isUndecided() && !(onlyUnchecked && isChecked) ? 1 : 0;
       }

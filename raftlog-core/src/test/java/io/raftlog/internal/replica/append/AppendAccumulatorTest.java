@@ -14,6 +14,7 @@ import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.format.entry.RunCursor;
 import io.raftlog.internal.replica.Configs;
 import io.raftlog.internal.replica.memory.MemoryBudget;
+import io.raftlog.internal.shared.writes.StoredFuture;
 import io.raftlog.internal.support.StalledWaiter;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
@@ -128,7 +129,7 @@ class AppendAccumulatorTest {
             0,
             RecordBodies.of(List.of(payload)),
             payload.length,
-            AppendCaller.completing(new CompletableFuture<>()));
+            AppendCaller.completing(new StoredFuture<>()));
     // then
     assertThat(bodyOf(longer.encoded())).isEqualTo(payload);
     assertThat(kept).isEmpty();

@@ -1,0 +1,311 @@
+package io.raftlog;
+
+import static io.raftlog.ElasticCluster.soon;
+import static io.raftlog.Pipeline.AUDIT;
+import static io.raftlog.Pipeline.FAILED;
+import static io.raftlog.Pipeline.GROUP;
+import static io.raftlog.Pipeline.INVOICES;
+import static io.raftlog.Pipeline.NARROW;
+import static io.raftlog.Pipeline.ORDERS;
+import static io.raftlog.Pipeline.numbers;
+import static io.raftlog.TestCluster.get;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A record is committed only when the writes that its handler has begun are stored. */
+class HandlerWritesContractTest {
+  /** One attempt, so that any failure which uses an attempt shows as a dead letter. */
+  private static final ConsumeOptions STRICT =
+      ConsumeOptions.DEFAULT.withAttempts(1).withDeadLetters(FAILED);
+
+  private final Pipeline pipeline = new Pipeline();
+  private final RaftLogs app = pipeline.app;
+  private final AtomicInteger calls = new AtomicInteger();
+
+  @AfterEach
+  void close() {
+    pipeline.close();
+  }
+
+  private CompletableFuture<Long> request(String log, LogRecord order) {
+    return app.events(log)
+        .appendRequest(order.text(), Message.ofText(order.text()).withTextKey(order.keyText()));
+  }
+
+  private Producer producer(String log) {
+    return get(app.log(log).producer(GROUP));
+  }
+
+  private static void awaitProblem(ConsumerFeed feed, String text) {
+    soon(() -> feed.status().problem().contains(text));
+  }
+
+  @Test
+  void shouldKeepManyWritesInFlightAndCommitOnlyAfterThem() {
+    Producer invoices = producer(INVOICES);
+    pipeline.order(100, offset -> "one key");
+    pipeline.disk(INVOICES).hang();
+
+    ConsumerFeed feed =
+        pipeline.consume(
+            STRICT.withHandlerTimeout(Duration.ofMillis(500)),
+            order -> {
+              var unused = invoices.send(Message.ofText(order.text()));
+              calls.incrementAndGet();
+            });
+    awaitProblem(feed, "write to log invoices has no outcome");
+
+    assertThat(calls).hasValue(100);
+    assertThat(pipeline.committed()).isZero();
+    pipeline.disk(INVOICES).resume();
+    pipeline.awaitCommitted();
+    assertThat(pipeline.texts(INVOICES)).isEqualTo(numbers(100));
+    assertThat(pipeline.texts(FAILED)).isEmpty();
+  }
+
+  @Test
+  void shouldWaitForCapacityInsteadOfFailingTheCall() {
+    pipeline.order(200, offset -> "key " + offset);
+
+    pipeline.consume(
+        STRICT.withSlices(2),
+        order -> {
+          var unused = request(NARROW, order);
+          calls.incrementAndGet();
+        });
+
+    pipeline.awaitCommitted();
+    assertThat(pipeline.texts(NARROW)).containsExactlyInAnyOrderElementsOf(numbers(200));
+    assertThat(calls).hasValue(200);
+  }
+
+  @Test
+  void shouldCallAKeysNextRecordOnlyAfterItsEarlierRequestIsStored() {
+    Queue<Long> early = new ConcurrentLinkedQueue<>();
+    List<CompletableFuture<Long>> requests = new ArrayList<>();
+    pipeline.order(30, offset -> "one key");
+
+    pipeline.consume(
+        STRICT.withSlices(2),
+        order -> {
+          if (pipeline.texts(INVOICES).size() < requests.size()) {
+            early.add(order.offset());
+          }
+          requests.add(request(INVOICES, order));
+        });
+
+    pipeline.awaitCommitted();
+    assertThat(early).isEmpty();
+    assertThat(pipeline.texts(INVOICES)).isEqualTo(numbers(30));
+  }
+
+  @Test
+  void shouldNotSendABatchsLaterRequestOfAKeyWhoseEarlierRequestHasFailed() {
+    get(app.events(INVOICES).appendRequest("1", Message.ofText("other").withTextKey("key")));
+    pipeline.order(4, offset -> "key");
+
+    ConsumerFeed feed =
+        app.log(ORDERS)
+            .consumeBatches(
+                GROUP,
+                ConsumeOptions.DEFAULT,
+                batch -> batch.forEach(order -> request(INVOICES, order)));
+
+    awaitProblem(feed, SequenceReusedException.class.getName());
+    assertThat(feed.status().blockedOffset()).hasValue(1);
+    assertThat(pipeline.texts(INVOICES)).containsExactly("other", "0");
+    soon(() -> pipeline.committed() == 1);
+    get(app.log(ORDERS).skip(GROUP, 1));
+    pipeline.awaitCommitted();
+    assertThat(pipeline.texts(INVOICES)).containsExactly("other", "0", "2", "3");
+  }
+
+  @Test
+  void shouldKeepTheOrderOfAppendsThatAProducerRejects() {
+    Producer narrow = producer(NARROW);
+    pipeline.order(12, offset -> "key");
+
+    app.log(ORDERS)
+        .consumeBatches(
+            GROUP,
+            STRICT.withMaxBatch(3),
+            batch -> batch.forEach(order -> narrow.append(Message.ofText(order.text()))));
+
+    pipeline.awaitCommitted();
+    assertThat(pipeline.texts(NARROW).stream().distinct()).isEqualTo(numbers(12));
+    get(narrow.flush());
+  }
+
+  @Test
+  void shouldSendOnlyTheRecordWhoseResultIsAtFaultToTheDeadLetterLog() {
+    get(app.events(INVOICES).appendRequest("3", Message.ofText("other").withTextKey("key 3")));
+    pipeline.order(10, offset -> "key " + offset);
+
+    pipeline.consume(STRICT.withSlices(2), order -> request(INVOICES, order));
+
+    pipeline.awaitCommitted();
+    assertThat(pipeline.texts(FAILED)).containsExactly("3");
+    assertThat(pipeline.texts(INVOICES)).hasSize(10).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void shouldUseNoAttemptWhenTheProducerIsFenced() {
+    Producer fenced = producer(INVOICES);
+    var unused = get(pipeline.node.log(INVOICES).producer(GROUP));
+    pipeline.order(20, offset -> "key " + offset);
+
+    ConsumerFeed old = pipeline.consume(STRICT, order -> fenced.send(Message.ofText(order.text())));
+    soon(() -> old.status().problemKind() == ProblemKind.INSTANCE);
+    assertThat(pipeline.committed()).isZero();
+    Producer successor = producer(INVOICES);
+    pipeline.consume(STRICT, order -> successor.send(Message.ofText(order.text())));
+
+    pipeline.awaitCommitted();
+    assertThat(pipeline.texts(INVOICES)).isEqualTo(numbers(20));
+    assertThat(pipeline.texts(FAILED)).isEmpty();
+    fenced.close();
+  }
+
+  @Test
+  void shouldCommitAfterTheHandlerHasRecovered() {
+    List<Consumer<CompletableFuture<Long>>> recoveries =
+        List.of(
+            write -> write.exceptionally(thrown -> 0L),
+            write -> write.thenApply(offset -> offset).handle((offset, thrown) -> 0L),
+            write ->
+                write.exceptionallyAsync(
+                    thrown -> 0L, CompletableFuture.delayedExecutor(50, MILLISECONDS)),
+            write -> write.exceptionallyCompose(thrown -> CompletableFuture.completedFuture(0L)),
+            write -> {
+              try {
+                write.join();
+              } catch (CompletionException e) {
+                assertThat(e).hasCauseInstanceOf(UnsupportedOperationException.class);
+              }
+            });
+    pipeline.order(recoveries.size(), offset -> "key");
+
+    pipeline.consume(
+        STRICT,
+        order -> {
+          recoveries.get((int) order.offset()).accept(request(AUDIT, order));
+          calls.incrementAndGet();
+        });
+
+    pipeline.awaitCommitted();
+    assertThat(calls).hasValue(recoveries.size());
+    assertThat(pipeline.texts(FAILED)).isEmpty();
+  }
+
+  @Test
+  void shouldRedeliverWithoutAnAttemptUnlessTheHandlerHasRecovered() {
+    List<Consumer<CompletableFuture<Long>>> others =
+        List.of(
+            write -> write.whenComplete((offset, thrown) -> {}),
+            write -> write.join(),
+            write ->
+                write.exceptionally(
+                    thrown -> {
+                      throw new IllegalStateException(thrown);
+                    }));
+    pipeline.order(1, offset -> "key");
+
+    pipeline.consume(
+        STRICT,
+        order -> {
+          int call = calls.getAndIncrement();
+          assertThat(ConsumeHandler.attempt()).isOne();
+          if (call < others.size()) {
+            others.get(call).accept(request(AUDIT, order));
+          }
+        });
+
+    pipeline.awaitCommitted();
+    assertThat(calls).hasValue(others.size() + 1);
+    assertThat(pipeline.texts(FAILED)).isEmpty();
+  }
+
+  @Test
+  void shouldUseNoAttemptForALongWait() {
+    Producer invoices = producer(INVOICES);
+    pipeline.order(2, offset -> "key " + offset);
+    pipeline.disk(INVOICES).hang();
+
+    ConsumerFeed feed =
+        pipeline.consume(
+            STRICT.withHandlerTimeout(Duration.ofMillis(500)),
+            order -> {
+              CompletableFuture<?> sent = invoices.send(Message.ofText(order.text()));
+              var unused = calls.getAndIncrement() == 0 ? sent.get(1, MILLISECONDS) : sent.join();
+            });
+    awaitProblem(feed, "log invoices");
+    assertThat(calls).hasValue(1);
+    pipeline.disk(INVOICES).resume();
+
+    pipeline.awaitCommitted();
+    assertThat(pipeline.texts(INVOICES)).containsExactly("0", "0", "1");
+    assertThat(pipeline.texts(FAILED)).isEmpty();
+  }
+
+  @Test
+  void shouldTimeOutOnlyTheHandlersOwnCode() {
+    Producer invoices = producer(INVOICES);
+    CountDownLatch stored = new CountDownLatch(1);
+    pipeline.order(1, offset -> "key");
+    pipeline.disk(INVOICES).hang();
+
+    ConsumerFeed feed =
+        pipeline.consume(
+            STRICT.withHandlerTimeout(Duration.ofMillis(500)),
+            order -> {
+              invoices.send(Message.ofText(order.text())).get();
+              stored.countDown();
+              new CountDownLatch(1).await();
+            });
+    awaitProblem(feed, "log invoices");
+    pipeline.disk(INVOICES).resume();
+
+    pipeline.awaitCommitted();
+    assertThat(stored.getCount()).isZero();
+    assertThat(pipeline.texts(FAILED)).containsExactly("0");
+  }
+
+  @Test
+  void shouldNotCommitTheRecordsOfCallsThatFindTheirProducerClosed() throws Exception {
+    Producer invoices = producer(INVOICES);
+    CountDownLatch running = new CountDownLatch(1);
+    CountDownLatch closed = new CountDownLatch(1);
+    pipeline.order(1, offset -> "key");
+    ConsumerFeed feed =
+        pipeline.consume(
+            STRICT,
+            order -> {
+              running.countDown();
+              closed.await();
+              var unused = invoices.append(Message.ofText(order.text()));
+            });
+    running.await();
+
+    feed.close();
+    invoices.close();
+    closed.countDown();
+    get(feed.stopped());
+
+    assertThat(pipeline.committed()).isZero();
+    assertThat(pipeline.texts(FAILED)).isEmpty();
+    app.close();
+  }
+}
