@@ -21,6 +21,11 @@ public interface ConsumeHandler<T> {
    * Processes a record or a batch. The offset is committed afterwards, so the effect must be
    * durable when this method returns. Wrap an asynchronous call in {@link #awaiting}.
    *
+   * <p>raftlog's own appends, requests, commands and changes of a table need no wait. If this
+   * thread starts one, the offset is committed only when it is stored. If it fails, the input is
+   * redelivered, unless this handler has recovered: it has caught the failure from {@code join} or
+   * {@code get}, or replaced the failure with {@code exceptionally} or {@code handle}.
+   *
    * @param input the record or batch, which may have been delivered before, here or on another
    *     instance
    * @throws Exception if processing failed; the input is redelivered after a backoff
@@ -49,7 +54,7 @@ public interface ConsumeHandler<T> {
   /**
    * Adapts an asynchronous call, so that an offset is committed only after the call has succeeded.
    * A plain lambda that returns a future compiles too, but its future is ignored, so failed records
-   * would be committed.
+   * would be committed. Only raftlog's own appends {@linkplain #handle need no adapter}.
    *
    * <pre>{@code
    * log.consume("mails", ConsumeHandler.awaiting(record -> mailer.sendAsync(record.text())));

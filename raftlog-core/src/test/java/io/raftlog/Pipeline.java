@@ -28,17 +28,16 @@ final class Pipeline implements AutoCloseable {
   final RaftLogNode node;
   final RaftLogs app;
 
-  private final TestCluster cluster = TestCluster.of(1, TestCluster.CALM);
+  private final TestCluster cluster = TestCluster.of(1, TestCluster.FAST);
   private final String id = cluster.members().get(0);
   private int orders;
 
   Pipeline() {
     RaftLogNode.Builder builder = cluster.builder(id).indexKeys(INVOICES).indexKeys(NARROW);
-    List.of(ORDERS, INVOICES, FAILED, AUDIT)
-        .forEach(log -> builder.log(log, TestCluster.CALM));
+    List.of(ORDERS, INVOICES, FAILED, AUDIT).forEach(log -> builder.log(log, TestCluster.FAST));
     node =
         cluster.put(
-            id, builder.log(NARROW, TestCluster.calm().maxInFlightAppends(4).build()).start());
+            id, builder.log(NARROW, TestCluster.fast().maxInFlightAppends(4).build()).start());
     app = cluster.instance(id);
     soon(() -> node.isReady() && app.isReady());
   }

@@ -10,8 +10,8 @@
  *   <li>A {@code GroupConsumer} claims each assigned {@code Slice} in the log, which fences the
  *       previous owner.
  *   <li>{@code SliceReads} reads the log once for all slices. {@code SliceWork} starts a {@code
- *       Delivery}, which calls the handler, and commits. {@code FailureRule} decides what follows a
- *       failure, and {@code Retries} carries that out.
+ *       Delivery}, which calls the handler and waits for its {@code HandlerWrites}, and commits.
+ *       {@code FailureRule} decides what follows a failure, and {@code Retries} carries that out.
  *   <li>{@code Stalls} and {@code Fitness} explain what is not advancing, for the status and for
  *       the leader.
  * </ol>
