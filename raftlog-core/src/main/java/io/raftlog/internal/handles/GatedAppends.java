@@ -9,6 +9,7 @@ import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.replica.append.AppendCaller;
 import io.raftlog.internal.support.AppendGate;
+import io.raftlog.internal.support.HeldBytes;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -26,7 +27,9 @@ record GatedAppends(LogBackend log, AppendGate gate) {
       return log.append(producer, sequence, records);
     }
     RecordBodies copy = records.copy();
-    return pass(EntryDraft.bytesFor(producer, copy), () -> log.append(producer, sequence, copy));
+    return pass(
+        HeldBytes.APPEND.of(EntryDraft.bytesFor(producer, copy)),
+        () -> log.append(producer, sequence, copy));
   }
 
   /**
@@ -66,7 +69,7 @@ record GatedAppends(LogBackend log, AppendGate gate) {
     RecordBodies copy = records.copy();
     RaftLogException rejection =
         gate.tryQueue(
-            EntryDraft.bytesFor(producer, copy),
+            HeldBytes.APPEND.of(EntryDraft.bytesFor(producer, copy)),
             new AppendGate.Call() {
               /** The log's last rejection, which the log has already reported. */
               private volatile @Nullable RaftLogException reported;

@@ -5,6 +5,7 @@ import io.raftlog.Commands;
 import io.raftlog.ReadOptions;
 import io.raftlog.internal.format.entry.RequestIds;
 import io.raftlog.internal.support.AppendGate;
+import io.raftlog.internal.support.HeldBytes;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -40,7 +41,8 @@ public record GatedCommands(Commands machine, LogBackend log, AppendGate gate) i
         return submit.apply(command);
       }
       byte[] copy = command.clone();
-      return new GatedAppends(log, gate).pass(copy.length, () -> submit.apply(copy));
+      return new GatedAppends(log, gate)
+          .pass(HeldBytes.COMMAND.of(copy.length), () -> submit.apply(copy));
     } catch (RuntimeException e) {
       log.reportFailedAppend(e);
       throw e;

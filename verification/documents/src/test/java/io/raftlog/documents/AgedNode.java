@@ -23,7 +23,8 @@ final class AgedNode {
     CHECKSUMS,
     RECENT_KEYS,
     PRODUCER_IDS,
-    CACHES_AND_BUFFERS
+    CACHES_AND_BUFFERS,
+    PENDING_CALLS
   }
 
   private interface Append {
@@ -52,6 +53,7 @@ final class AgedNode {
         case RECENT_KEYS -> aged.checkRecentKeys();
         case PRODUCER_IDS -> aged.checkProducerIds();
         case CACHES_AND_BUFFERS -> aged.checkCachesAndBuffers();
+        case PENDING_CALLS -> PendingCallsHeap.check();
       }
       System.exit(0);
     } catch (Throwable e) {
@@ -193,7 +195,7 @@ final class AgedNode {
     System.out.printf("heap for %s: %d of %d bytes%n", use, liveBytes() - before, limit);
   }
 
-  private static long liveBytes() {
+  static long liveBytes() {
     ManagementFactory.getMemoryMXBean().gc();
     return ManagementFactory.getMemoryPoolMXBeans().stream()
         .filter(pool -> pool.getCollectionUsage() != null)

@@ -3,6 +3,7 @@ package io.raftlog.internal.replica.memory;
 import io.raftlog.internal.shared.BargingLock;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 
 /**
  * Limits the bytes that one log has in flight. Each log has a guaranteed quota, so that no other
@@ -68,17 +69,17 @@ public final class InFlightShare {
    * Returns the borrowed bytes that the appends in flight do not need, or all of them if the log's
    * quota is enough.
    */
-  public void giveBack(AtomicLong inFlightBytes) {
+  public void giveBack(LongSupplier inFlightBytes) {
     if (borrowedBytes == 0) {
       return;
     }
     lock.lock();
     try {
       long before = borrowedBytes;
-      borrowedBytes = needed(inFlightBytes.get(), before);
+      borrowedBytes = needed(inFlightBytes.getAsLong(), before);
       // Read the in-flight bytes again, to cover a concurrent append that was admitted under the
       // old limit. Such an append has added its bytes by now.
-      long after = Math.max(borrowedBytes, needed(inFlightBytes.get(), before));
+      long after = Math.max(borrowedBytes, needed(inFlightBytes.getAsLong(), before));
       borrowedBytes = after;
       lendableBytes.addAndGet(before - after);
     } finally {

@@ -31,13 +31,13 @@ class InFlightShareTest {
     // given
     assertThat(busy.admits(4 * PIECE)).isTrue();
     // when
-    busy.giveBack(new AtomicLong(2 * PIECE));
+    busy.giveBack(() -> 2 * PIECE);
     // then: the busy log keeps one spare piece for its next appends
     assertThat(quiet.admits(2 * PIECE)).isTrue();
     assertThat(quiet.admits(2 * PIECE + 1)).isFalse();
     // when
-    busy.giveBack(new AtomicLong(0));
-    quiet.giveBack(new AtomicLong(0));
+    busy.giveBack(() -> 0);
+    quiet.giveBack(() -> 0);
     // then
     assertThat(lendable).hasValue(3 * PIECE);
   }
@@ -71,14 +71,14 @@ class InFlightShareTest {
     CompletableFuture<Void> all =
         CompletableFuture.allOf(callers.toArray(CompletableFuture[]::new));
     do {
-      busy.giveBack(inFlight[0]);
-      quiet.giveBack(inFlight[1]);
+      busy.giveBack(inFlight[0]::get);
+      quiet.giveBack(inFlight[1]::get);
     } while (!all.isDone());
     all.join();
     // then
     assertThat(most.get()).isBetween(PIECE, 5 * PIECE);
-    busy.giveBack(inFlight[0]);
-    quiet.giveBack(inFlight[1]);
+    busy.giveBack(inFlight[0]::get);
+    quiet.giveBack(inFlight[1]::get);
     assertThat(lendable).hasValue(3 * PIECE);
   }
 }
