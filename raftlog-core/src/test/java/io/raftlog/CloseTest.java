@@ -108,12 +108,12 @@ class CloseTest {
     failure(list, RaftLogException.class);
     assertThat(output.text())
         .contains(
-            "client=job closed with 3 records that have no outcome",
-            "producer \"p\" was closed and abandoned 2 unacknowledged records");
+            "client job was closed with 2 appends that the log has not confirmed",
+            "producer \"p\" was closed with 1 appends that the log has not confirmed");
   }
 
   @Test
-  void shouldThrowAndLogRecordsThatAreRejectedDuringTheFlush() {
+  void shouldThrowForRecordsThatAreRejectedDuringTheFlush() {
     cluster.stopServing("n1");
     RaftLogClient client = client(SOON);
     var unused =
@@ -124,8 +124,10 @@ class CloseTest {
     CompletableFuture<Void> closed = beginClose(client::close);
     cluster.serve("n1");
 
-    assertThatThrownBy(closed::join).hasCauseInstanceOf(IllegalStateException.class);
-    assertThat(output.text()).contains("client=job could not flush 2 records");
+    assertThatThrownBy(closed::join)
+        .hasCauseInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("client job: 1 appends have failed")
+        .hasStackTraceContaining("misspelled");
   }
 
   @Test
@@ -240,7 +242,7 @@ class CloseTest {
 
     subscription.close();
     sum.close();
-    node.close();
+    ServedCluster.closeNow(node);
 
     calls.forEach(call -> failure(call, RaftLogException.class));
     assertThat(output.text())

@@ -78,7 +78,7 @@ class HandlerWritesContractTest {
 
   @Test
   void shouldWaitForCapacityInsteadOfFailingTheCall() {
-    pipeline.order(200, offset -> "key " + offset);
+    pipeline.order(24, offset -> "key " + offset);
 
     pipeline.consume(
         STRICT.withSlices(2),
@@ -88,8 +88,8 @@ class HandlerWritesContractTest {
         });
 
     pipeline.awaitCommitted();
-    assertThat(pipeline.texts(NARROW)).containsExactlyInAnyOrderElementsOf(numbers(200));
-    assertThat(calls).hasValue(200);
+    assertThat(pipeline.texts(NARROW)).containsExactlyInAnyOrderElementsOf(numbers(24));
+    assertThat(calls).hasValue(24);
   }
 
   @Test

@@ -5,9 +5,11 @@ import static io.raftlog.Pipeline.AUDIT;
 import static io.raftlog.Pipeline.INVOICES;
 import static io.raftlog.Pipeline.NARROW;
 import static io.raftlog.TestCluster.get;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -70,6 +72,22 @@ class PendingWritesContractTest {
     assertThat(ElasticCluster.thrown(call.apply(app))).isNotNull();
 
     app.close();
+  }
+
+  @Test
+  void shouldRunTheRemainingCallbacksBeforeTheCloseThrows() {
+    var unchecked = app.events(AUDIT).appendRequest("id", RECORD);
+    soon(unchecked::isDone);
+    CompletableFuture<?> slowCallback =
+        app.log(AUDIT)
+            .read(0, ReadOptions.DEFAULT.withWaitFor(Duration.ofHours(1)))
+            .handle(
+                (result, thrown) ->
+                    new CompletableFuture<>().completeOnTimeout(0, 300, MILLISECONDS).join());
+
+    assertThatThrownBy(app::close).isInstanceOf(IllegalStateException.class);
+
+    assertThat(slowCallback).isDone();
   }
 
   @Test

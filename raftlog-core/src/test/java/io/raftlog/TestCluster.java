@@ -157,10 +157,10 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** Closes a node gracefully. */
+  /** Closes a node gracefully, but without waiting for appends that cannot be committed. */
   void stop(String id) {
     closeClient(id);
-    ServedCluster.closeAfterTest(nodes.remove(id));
+    ServedCluster.closeNow(nodes.remove(id));
   }
 
   /**

@@ -101,7 +101,7 @@ final class Delivery {
     this.queuedNanos = call.nowNanos();
     this.writes =
         new HandlerWrites(
-            call.ports().threads().timer(),
+            call.ports().threads(),
             slice.count == 1,
             () -> {
               if (hasReturned) {

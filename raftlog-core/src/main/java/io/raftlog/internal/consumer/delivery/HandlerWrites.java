@@ -9,6 +9,7 @@ import io.raftlog.internal.shared.BargingLock;
 import io.raftlog.internal.shared.Causes;
 import io.raftlog.internal.shared.writes.HandlerScope;
 import io.raftlog.internal.shared.writes.WriteOrder;
+import io.raftlog.internal.subscription.DeliveryThreads;
 import io.raftlog.internal.support.TaskTimer;
 import java.time.Duration;
 import java.util.List;
@@ -109,6 +110,7 @@ final class HandlerWrites extends HandlerScope {
   /** What the handler's thread waits for. */
   private record Waiter(BooleanSupplier isOver, CompletableFuture<Boolean> ended) {}
 
+  private final DeliveryThreads threads;
   private final TaskTimer timer;
   private final Runnable onIdle;
   private final ReentrantLock lock = new BargingLock();
@@ -135,8 +137,9 @@ final class HandlerWrites extends HandlerScope {
    * @param hasTotalOrder whether all records count as one key, as in a group with one slice
    * @param onIdle runs whenever the last pending write ends
    */
-  HandlerWrites(TaskTimer timer, boolean hasTotalOrder, Runnable onIdle) {
-    this.timer = timer;
+  HandlerWrites(DeliveryThreads threads, boolean hasTotalOrder, Runnable onIdle) {
+    this.threads = threads;
+    this.timer = threads.timer();
     this.onIdle = onIdle;
     this.results = new ResultOrder(hasTotalOrder, this::isPending);
   }
@@ -291,7 +294,7 @@ final class HandlerWrites extends HandlerScope {
         var unused = timer.awaitLock(next.ended, Timings.TICK_NANOS);
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      threads.interrupter().run();
       throw giveUp("the handler was interrupted while it waited for its writes");
     }
   }

@@ -81,17 +81,23 @@ public final class PendingWrites {
     return instance == null ? this : instance;
   }
 
-  void add(Write<?> write) {
+  /** Counts a write as pending, unless new writes are rejected. */
+  void maybeAdd(Write<?> write) {
     lock.lock();
     try {
-      write.number = ++calls;
-      write.older = newest;
-      if (newest != null) {
-        newest.newer = write;
-      } else if (instance != null) {
+      // Become busy before looking for a close, so that either this call or the close sees the
+      // other.
+      if (newest == null && instance != null) {
         instance.busy.add(this);
       }
-      newest = write;
+      if (rejection() == null) {
+        write.number = ++calls;
+        write.older = newest;
+        if (newest != null) {
+          newest.newer = write;
+        }
+        newest = write;
+      }
     } finally {
       lock.unlock();
     }

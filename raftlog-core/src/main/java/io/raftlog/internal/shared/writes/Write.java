@@ -115,11 +115,11 @@ public final class Write<T extends @Nullable Object> {
   }
 
   /**
-   * Counts the write as pending. Call this before looking at {@link PendingWrites#rejection}, so
-   * that a close cannot miss the write.
+   * Counts the write as pending. The caller must then look at {@link PendingWrites#rejection}, and
+   * reject the write if a close has begun.
    */
   public void accept() {
-    account.add(this);
+    account.maybeAdd(this);
   }
 
   /** Fails a write that was not sent. */
