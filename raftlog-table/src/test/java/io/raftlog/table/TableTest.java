@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import io.raftlog.BackpressureException;
+import io.raftlog.ConsumerFeed;
+import io.raftlog.Message;
+import io.raftlog.RaftLog;
 import io.raftlog.junit.TestCluster;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -16,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class TableTest {
-  private final TestCluster cluster = TestCluster.builder().log("shared").start();
+  private final TestCluster cluster = TestCluster.builder().log("shared").log("orders").start();
   private Table member;
   private Table client;
 
@@ -55,6 +59,26 @@ class TableTest {
 
     assertThat(retry.isApplied()).isTrue();
     assertThat(retry.entry()).isEqualTo(first.entry());
+  }
+
+  @Test
+  void shouldCommitARecordOnlyWhenItsHandlersChangeIsApplied() {
+    RaftLog orders = cluster.log("orders");
+    member.setMaxBytes(1).join();
+    orders.appendMessages("shop", 0, Collections.nCopies(10, Message.ofText("order"))).join();
+
+    ConsumerFeed feed =
+        orders.consume(
+            "count",
+            order -> {
+              Table.Entry count = client.get("count").join();
+              client.put("count", count.isPresent() ? count.text() + "|" : "|");
+            });
+    cluster.await(() -> feed.status().problem().contains("the table is full"));
+    member.setMaxBytes(1 << 20).join();
+
+    cluster.await(feed.caughtUp());
+    assertThat(member.get("count").join().text()).isEqualTo("|".repeat(10));
   }
 
   @Test
