@@ -150,6 +150,25 @@ class HandlerWritesContractTest {
   }
 
   @Test
+  void shouldSplitABatchWhoseAppendsExceedTheCapacity() {
+    Producer narrow = producer(NARROW);
+    pipeline.order(12, offset -> "key");
+
+    app.log(ORDERS)
+        .consumeBatches(
+            GROUP,
+            STRICT,
+            batch -> {
+              pipeline.disk(NARROW).hang();
+              batch.forEach(order -> narrow.append(Message.ofText(order.text())));
+              pipeline.disk(NARROW).resume();
+            });
+
+    pipeline.awaitCommitted();
+    assertThat(pipeline.texts(NARROW).stream().distinct()).isEqualTo(numbers(12));
+  }
+
+  @Test
   void shouldSendOnlyTheRecordWhoseResultIsAtFaultToTheDeadLetterLog() {
     get(app.events(INVOICES).appendRequest("3", Message.ofText("other").withTextKey("key 3")));
     pipeline.order(10, offset -> "key " + offset);

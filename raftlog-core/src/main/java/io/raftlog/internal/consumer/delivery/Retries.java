@@ -1,5 +1,6 @@
 package io.raftlog.internal.consumer.delivery;
 
+import io.raftlog.BackpressureException;
 import io.raftlog.CorruptedLogException;
 import io.raftlog.Failure;
 import io.raftlog.LogRecord;
@@ -281,7 +282,11 @@ public final class Retries {
       Slice slice, Delivery.Failed failed, String reason, boolean isUnfit) {
     SliceBatch batch = failed.batch();
     int accepted = batch.acceptedRecords();
-    if (accepted > 0) {
+    if (batch.size() > 1 && Failure.of(failed.cause()).cause() instanceof BackpressureException) {
+      // The batch's own writes may exceed the log's capacity. Every retry at this size would then
+      // fail too, and store the first results again.
+      slice.batchLimit.batchFailed(batch.size(), failed.nanos());
+    } else if (accepted > 0) {
       slice.batchLimit.recordPostponed(accepted);
     } else {
       slice.batchLimit.batchPostponed(batch.size(), batch.bytes(), failed.nanos());
