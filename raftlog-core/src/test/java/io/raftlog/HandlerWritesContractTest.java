@@ -169,6 +169,31 @@ class HandlerWritesContractTest {
   }
 
   @Test
+  void shouldNotLetAnAppendOvertakeARejectionThatWasOnlyLogged() {
+    Producer narrow = producer(NARROW);
+    pipeline.order(6, offset -> "key");
+    pipeline.disk(NARROW).hang();
+
+    app.log(ORDERS)
+        .consumeBatches(
+            GROUP,
+            STRICT,
+            batch -> {
+              for (LogRecord order : batch) {
+                if (order.offset() == 5) {
+                  // The log has rejected the fifth append, and now regains its capacity.
+                  pipeline.disk(NARROW).resume();
+                  get(narrow.flush());
+                }
+                narrow.append(Message.ofText(order.text())).whenComplete((stored, thrown) -> {});
+              }
+            });
+
+    pipeline.awaitCommitted();
+    assertThat(pipeline.texts(NARROW).stream().distinct()).isEqualTo(numbers(6));
+  }
+
+  @Test
   void shouldSendOnlyTheRecordWhoseResultIsAtFaultToTheDeadLetterLog() {
     get(app.events(INVOICES).appendRequest("3", Message.ofText("other").withTextKey("key 3")));
     pipeline.order(10, offset -> "key " + offset);

@@ -34,7 +34,6 @@ final class HandlerWrites extends HandlerScope {
     final long number;
     final String logId;
     final @Nullable WriteOrder order;
-    final BooleanSupplier isChecked;
     final long sinceNanos = timer.nowNanos();
 
     /** The number of the first write of the record or batch to which this write belongs. */
@@ -42,14 +41,14 @@ final class HandlerWrites extends HandlerScope {
 
     boolean isDecided;
     boolean isRecovered;
+    boolean isPolled;
     int recoveries;
     @Nullable Throwable failure;
 
-    Tracked(long number, String logId, @Nullable WriteOrder order, BooleanSupplier isChecked) {
+    Tracked(long number, String logId, @Nullable WriteOrder order) {
       this.number = number;
       this.logId = logId;
       this.order = order;
-      this.isChecked = isChecked;
       this.firstOfRecord = results.firstOfRecord();
     }
 
@@ -78,6 +77,11 @@ final class HandlerWrites extends HandlerScope {
       if (HandlerWrites.this.equals(current())) {
         update(this, () -> maybeRecover(cause));
       }
+    }
+
+    @Override
+    public void polled() {
+      update(this, () -> isPolled = true);
     }
 
     @Override
@@ -186,13 +190,13 @@ final class HandlerWrites extends HandlerScope {
   }
 
   @Override
-  protected Entry add(String logId, @Nullable WriteOrder order, BooleanSupplier isChecked) {
+  protected Entry add(String logId, @Nullable WriteOrder order) {
     Tracked write;
     ResultOrder.Range earlier;
     lock.lock();
     try {
       WriteOrder actual = order == null ? null : results.orderOf(order);
-      write = new Tracked(count, logId, actual, isChecked);
+      write = new Tracked(count, logId, actual);
       count = write.number + 1;
       earlier = actual == null ? null : results.add(write.number, logId, actual);
       file(write);
@@ -224,10 +228,9 @@ final class HandlerWrites extends HandlerScope {
   }
 
   private static boolean holdsBack(Tracked earlier, Tracked write) {
-    // A handler that has seen a rejection may be retrying the record, or shedding load.
-    boolean isSeen =
-        earlier.failure instanceof BackpressureException && earlier.isChecked.getAsBoolean();
-    return !isSeen
+    // A handler that tests for a rejection may be retrying in a loop, which would never end.
+    boolean mayBeRetry = earlier.failure instanceof BackpressureException && earlier.isPolled;
+    return !mayBeRetry
         && earlier.logId.equals(write.logId)
         && Objects.equals(earlier.order, write.order)
         && !WriteOrder.NONE.equals(write.order);

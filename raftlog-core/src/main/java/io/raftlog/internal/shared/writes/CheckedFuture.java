@@ -122,6 +122,9 @@ public final class CheckedFuture<T extends @Nullable Object> extends Completable
     boolean hasFailed = super.isCompletedExceptionally();
     if (hasFailed) {
       onCheck.run();
+      if (entry != null) {
+        entry.polled();
+      }
     }
     return hasFailed;
   }

@@ -1,6 +1,5 @@
 package io.raftlog.internal.shared.writes;
 
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +21,9 @@ public abstract class HandlerScope {
 
     /** Reports that a wait for the write's future has thrown on the calling thread. */
     void thrown(Throwable cause);
+
+    /** Reports that a test of the write's future has shown a failure. This is no recovery. */
+    void polled();
 
     /** Reports a callback that may replace the write's failure with a value. */
     void recoveryBegan();
@@ -65,7 +67,7 @@ public abstract class HandlerScope {
     if (scope == null) {
       return () -> {};
     }
-    Entry wait = scope.add(logId, null, () -> true);
+    Entry wait = scope.add(logId, null);
     return () -> wait.decided(null);
   }
 
@@ -76,9 +78,8 @@ public abstract class HandlerScope {
    * Adds a write, and waits for the earlier writes that it must follow.
    *
    * @param order null for a wait that appends nothing
-   * @param isChecked tells whether the handler has checked the write's future
    */
-  protected abstract Entry add(String logId, @Nullable WriteOrder order, BooleanSupplier isChecked);
+  protected abstract Entry add(String logId, @Nullable WriteOrder order);
 
   /** Ends a wait of the handler's thread with an exception, if the slice is being given up. */
   public abstract void throwIfReleased();

@@ -62,7 +62,7 @@ public final class Write<T extends @Nullable Object> {
   public Write(PendingWrites account, String logId, WriteOrder order) {
     this.account = account;
     HandlerScope scope = HandlerScope.current();
-    this.entry = scope == null ? null : scope.add(logId, order, () -> isChecked);
+    this.entry = scope == null ? null : scope.add(logId, order);
     this.future = new CheckedFuture<>(this::check, entry);
   }
 
