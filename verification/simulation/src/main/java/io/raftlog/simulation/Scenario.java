@@ -23,6 +23,7 @@ record Scenario(String property, long searchSeconds, Factory factory) {
           new Scenario("recovery", 60, RecoveryTrial::new),
           new Scenario("tables", 20, TableTrial::new),
           new Scenario("deadLetters", 10, DeadLetterTrial::new),
+          new Scenario("pipelines", 20, PipelineTrial::new),
           new Scenario("queues", 15, QueueTrial::new),
           new Scenario("deciders", 10, DeciderTrial::new),
           new Scenario("events", 10, EventsTrial::new),

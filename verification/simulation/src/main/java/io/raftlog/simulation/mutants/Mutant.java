@@ -104,6 +104,11 @@ public record Mutant(String name, String bug, boolean slow, String run, List<Edi
     return new Mutant(name, bug, slow, "DeadLetterTrial", edits);
   }
 
+  /** Returns this mutant for {@code PipelineTrial}, whose handlers write to other logs. */
+  Mutant andRunsPipelines() {
+    return new Mutant(name, bug, slow, "PipelineTrial", edits);
+  }
+
   /** Returns this mutant for {@code ProgressTrial}, which keeps a partial fault in place. */
   Mutant andChecksProgress() {
     return new Mutant(name, bug, slow, "ProgressTrial", edits);

@@ -76,9 +76,22 @@ final class ProcessDeliveries implements DeliveryThreads, TaskTimer {
     if (!granted.isDone() && timeoutNanos > 0) {
       CompletableFuture<Boolean> timeout = new CompletableFuture<>();
       execute(() -> timeout.complete(true), timeoutNanos);
-      awaitDone.accept(CompletableFuture.anyOf(granted, timeout));
+      suspendUntil(CompletableFuture.anyOf(granted, timeout));
     }
     return granted.isDone();
+  }
+
+  /** Blocks the calling handler or job. A handler needs {@link Site#handlersMayBlock}. */
+  private void suspendUntil(CompletableFuture<?> future) {
+    Coroutine delivery = running;
+    if (delivery == null) {
+      awaitDone.accept(future);
+      return;
+    }
+    var unused =
+        future.whenComplete(
+            (value, thrown) -> execute(() -> resume(delivery), random.nextLong(latencyNanos)));
+    delivery.suspend();
   }
 
   @Override

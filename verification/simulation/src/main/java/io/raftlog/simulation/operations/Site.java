@@ -92,6 +92,9 @@ final class Site {
   /** The servers whose frames are all lost, although their transports report no problem. */
   final Set<NodeId> muted = new HashSet<>();
 
+  /** The logs whose frames are all lost, while the other logs work. */
+  final Set<String> interruptedLogs = new HashSet<>();
+
   /** The server that, in half of the runs, has a round-trip time of 160 to 300 ms to all others. */
   private final NodeId far;
 

@@ -45,6 +45,7 @@ class MutantsTest {
               HistoryMutants.ALL,
               LifecycleMutants.ALL,
               DeadLetterMutants.ALL,
+              PipelineMutants.ALL,
               DeciderMutants.ALL,
               ReleaseMutants.ALL,
               ShutdownMutants.ALL,

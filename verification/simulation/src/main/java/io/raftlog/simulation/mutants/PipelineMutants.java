@@ -1,0 +1,72 @@
+package io.raftlog.simulation.mutants;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Bugs in the tracking of a handler's writes. */
+public final class PipelineMutants {
+  private static final String WRITES = "consumer/delivery/HandlerWrites.java";
+  private static final String ORDER = "consumer/delivery/ResultOrder.java";
+
+  public static final List<Mutant> ALL =
+      Stream.of(
+              Mutant.of(
+                  "a record is committed while its writes are pending",
+                  "a crash loses the record's result",
+                  WRITES,
+                  "!isPending(0, number) && failed.lowerKey(number) == null",
+                  "failed.lowerKey(number) == null"),
+              Mutant.of(
+                  "a record is committed although its write has failed",
+                  "an outage of the target log loses results",
+                  WRITES,
+                  "!isPending(0, number) && failed.lowerKey(number) == null",
+                  "!isPending(0, number)"),
+              Mutant.of(
+                  "a callback that rethrows counts as a recovery",
+                  "a handler that wraps its failures loses results",
+                  "shared/writes/CheckedFuture.java",
+                  "thrown == null ? failureOf(this) : null",
+                  "failureOf(this)"),
+              Mutant.of(
+                  "a record does not wait for the writes of its key",
+                  "a key's results are stored out of order",
+                  ORDER,
+                  "if (hold != null && pending.test(0, hold.end)) {",
+                  "if (false) {"),
+              Mutant.of(
+                  "a batch's write does not wait for the previous write of its key",
+                  "a key's results are stored out of order",
+                  ORDER,
+                  "return new Range(previous, previous + 1);",
+                  "return null;"),
+              Mutant.of(
+                  "a write is sent although the previous write of its key has failed",
+                  "the retried result is stored behind a later result",
+                  WRITES,
+                  "hasFailures ? findEarlierFailure(this) : null",
+                  "null"),
+              Mutant.of(
+                  "a batch that exceeds the target log's capacity keeps its size",
+                  "the slice stores the batch's first results forever",
+                  "consumer/delivery/Retries.java",
+                  "batch.size() > 1 && Failure.of(failed.cause()).cause() instanceof",
+                  "false && failed.cause() instanceof"),
+              Mutant.of(
+                      "a consumer redelivers a record whose writes are pending",
+                      "an outage adds a copy of the result for each delivery",
+                      "consumer/delivery/SliceWork.java",
+                      "unsettled.maybeAdd(slice, delivery);",
+                      "")
+                  .andIsSlow(),
+              Mutant.of(
+                  "every failed write uses an attempt",
+                  "an outage of the target log makes dead letters",
+                  "consumer/delivery/WriteFaults.java",
+                  "if (concernsRecord(own)) {",
+                  "if (true) {"))
+          .map(Mutant::andRunsPipelines)
+          .toList();
+
+  private PipelineMutants() {}
+}
