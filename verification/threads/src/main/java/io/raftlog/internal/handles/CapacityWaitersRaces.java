@@ -18,7 +18,7 @@ public final class CapacityWaitersRaces {
   @Schedules(3000)
   public static void freedCapacityWakesCallers() throws Exception {
     CapacityWaiters waiters = new CapacityWaiters();
-    CapacityWaiters siblings = waiters.newSiblingQueue();
+    CapacityWaiters siblings = waiters.newSiblingQueue("orders");
     Semaphore capacity = new Semaphore(0);
     long beganNanos = System.nanoTime();
 
