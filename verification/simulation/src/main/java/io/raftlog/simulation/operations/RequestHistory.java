@@ -73,6 +73,8 @@ final class RequestHistory {
         instance
             .events(EventStore.LOG)
             .appendRequest(request.id, key == null ? message : message.withTextKey(key));
+    // Without a callback, the instance's close would report a failed request as unchecked.
+    var unused = result.exceptionally(thrown -> -1L);
     calls.add(new Call(request, body, instance, result));
     return result;
   }
