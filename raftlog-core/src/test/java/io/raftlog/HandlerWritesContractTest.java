@@ -26,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** A record is committed only when the writes that its handler has begun are stored. */
+@SuppressWarnings("FutureReturnValueIgnored") // The consumer waits for its handler's writes.
 class HandlerWritesContractTest {
   /** One attempt, so that any failure which uses an attempt shows as a dead letter. */
   private static final ConsumeOptions STRICT =
