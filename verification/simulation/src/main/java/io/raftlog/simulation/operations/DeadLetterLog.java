@@ -191,7 +191,8 @@ public final class DeadLetterLog {
       String producer = writer.source.writer(appends++, Integer.MAX_VALUE);
       var unused =
           log.append(producer, 0, new byte[100])
-              .thenAccept(result -> writer.acknowledged.add(result.offset()));
+              .thenAccept(result -> writer.acknowledged.add(result.offset()))
+              .exceptionally(thrown -> null);
     }
     // Catch up first: a follower that installs a checkpoint shows the new start before the
     // bookmarks.

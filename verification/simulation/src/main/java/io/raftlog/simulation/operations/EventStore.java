@@ -243,7 +243,7 @@ public final class EventStore {
   }
 
   private void count(String counter, CompletableFuture<?> call) {
-    var unused = call.thenRun(() -> world.counters.add(counter));
+    var unused = call.thenRun(() -> world.counters.add(counter)).exceptionally(thrown -> null);
   }
 
   private void disturb(EventHistory history) {

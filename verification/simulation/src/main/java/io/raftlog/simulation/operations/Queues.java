@@ -103,6 +103,8 @@ public final class Queues {
         producer.isDone() && random.chance(0.7)
             ? producer.thenCompose(registered -> registered.append(message))
             : log.append("p" + appends.size(), 0, message);
+    // Without a callback, the node's close would report a failed append as unchecked.
+    var unused = result.exceptionally(thrown -> null);
     world.counters.add("client.appends");
     appends.add(
         new Script.Call(
