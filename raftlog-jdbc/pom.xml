@@ -17,6 +17,8 @@
 
   <properties>
     <module.name>io.raftlog.jdbc</module.name>
+    <!-- With several JVMs, each runs one class at a time, even if the class is concurrent. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

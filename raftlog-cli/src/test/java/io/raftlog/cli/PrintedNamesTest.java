@@ -8,8 +8,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("slow")
+@Isolated("replaces System.err")
 class PrintedNamesTest extends OrdersNodeTest {
   @Test
   void shouldRunTheSuggestedCommandForANameThatBeginsWithADash() {

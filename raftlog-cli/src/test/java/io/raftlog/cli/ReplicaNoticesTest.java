@@ -35,12 +35,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Tests that every member reports any member's unreadable entries, and the progress of its copies
  * and key indexes.
  */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class ReplicaNoticesTest {
   private static final long BAD_ENTRY = 10;
   @RegisterExtension final TestCluster cluster = new TestCluster();

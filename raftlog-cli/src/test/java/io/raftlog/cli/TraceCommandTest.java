@@ -16,7 +16,10 @@ import io.raftlog.admin.internal.protocol.TraceView;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
+@Execution(ExecutionMode.CONCURRENT)
 class TraceCommandTest extends OrdersNodeTest {
   private static final String TRACE = "trace orders --key k";
 

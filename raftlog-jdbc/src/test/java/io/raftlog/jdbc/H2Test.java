@@ -16,10 +16,13 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the database contract tests on H2. */
+@Execution(ExecutionMode.CONCURRENT)
 class H2Test {
   private static String newUrl() {
     return "jdbc:h2:mem:%s;LOCK_TIMEOUT=300".formatted(UUID.randomUUID());

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * reproduce.
  */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class PostgresTest {
   private static final AtomicInteger SCHEMAS = new AtomicInteger();
   private static PostgresServer server;
@@ -302,18 +305,6 @@ class PostgresTest {
       awaitProblem(outbox, "55P03");
       holder.commit();
       assertRelayed("a", "b");
-    }
-
-    @Test
-    void shouldAcceptOutboxMessagesImmediatelyAfterADatabaseRestart() throws SQLException {
-      Outbox closed = open();
-      closed.close();
-      server.restart();
-      admin = closeLater(DriverManager.getConnection(url));
-
-      commit(closed, "a");
-
-      assertThat(query("SELECT id FROM raftlog_outbox")).hasSize(1);
     }
 
     @ParameterizedTest

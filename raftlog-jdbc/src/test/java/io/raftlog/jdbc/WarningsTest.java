@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * warning.
  */
 @Tag("slow")
+@Isolated("replaces System.err, and lists all threads")
 class WarningsTest extends DatabaseFixture {
   private final ByteArrayOutputStream output = new ByteArrayOutputStream();
 

@@ -55,8 +55,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 class RaftLogMetricsTest {
   private static final Instant EXPIRY = Instant.ofEpochSecond(4_000_000_000L);
   private static final LogOptions OPTIONS =
