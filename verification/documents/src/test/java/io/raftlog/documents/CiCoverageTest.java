@@ -101,7 +101,7 @@ class CiCoverageTest {
     List<String> stages = groups("(?m)^stage_(\\w+)\\(\\)", script);
     List<String> bodies =
         groups(
-            "(?ms)^(?:run_full|build_and_test|lint_in_copy|check_scripts_and_install)\\(\\)(.*?)^}",
+            "(?ms)^(?:run_full|build_and_test|lint_and_simulate|check_scripts_and_install)\\(\\)(.*?)^}",
             script);
     String commands = String.join("", bodies).replaceAll("#.*", "");
 
@@ -115,7 +115,10 @@ class CiCoverageTest {
     return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1)).toList();
   }
 
-  /** CI runs every tag in the modules of the default build, and the tests that its script names. */
+  /**
+   * CI runs every tag in the modules of the default build and in the benchmarks, and the tests that
+   * its script names.
+   */
   private static List<String> testsThatCiRuns() throws IOException {
     String pom = Files.readString(PROJECT.resolve("pom.xml"));
     String defaultBuild = pom.substring(0, pom.indexOf("</profile>"));
@@ -126,7 +129,9 @@ class CiCoverageTest {
           PROJECT.relativize(test).toString().replace('\\', '/').replaceFirst("/src/.*", "");
       String name = test.getFileName().toString().replace(".java", "");
       boolean isSelected =
-          defaultBuild.contains("<module>" + module) || script.contains("=" + name);
+          defaultBuild.contains("<module>" + module)
+              || (module.equals("verification/benchmarks") && script.contains("-Pall,benchmarks"))
+              || script.contains("=" + name);
       if (isSelected && !TURNED_OFF.matcher(Files.readString(test)).find()) {
         names.add(name);
       }
