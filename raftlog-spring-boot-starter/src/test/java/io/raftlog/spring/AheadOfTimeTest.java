@@ -20,6 +20,7 @@ import org.springframework.boot.SpringApplicationAotProcessor;
  */
 @Tag("slow")
 @Timeout(300)
+@Tag("full")
 class AheadOfTimeTest {
   @TempDir Path out;
 

@@ -72,6 +72,7 @@ import org.springframework.util.ClassUtils;
 @Isolated
 @Timeout(240)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class NothingGrowsTest {
   private static final String TOKEN = "0123456789abcdef";
   private static final String LOG = "orders";

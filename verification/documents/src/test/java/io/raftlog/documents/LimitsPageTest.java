@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares the live heap of an aged node with the figures in limits.md, each in its own JVM. */
 @Tag("slow")
+@Tag("full")
 class LimitsPageTest {
   /** With these flags, the used heap after a full collection is exactly the live heap. */
   private static final JavaProcess JVM =

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
     matches = ".+",
     disabledReason = EarlierBuild.NONE_GIVEN)
 @Tag("long")
+@Tag("full")
 class MixedBuildsIT {
   /**
    * The nodes that run the last release. They are a majority; {@code -Deffort=full} adds a case

@@ -129,6 +129,7 @@ class RandomRepairsIT {
       named = "earlier",
       matches = ".+",
       disabledReason = EarlierBuild.NONE_GIVEN)
+  @Tag("full")
   void shouldBillEachOrderOnceBesideTheLastRelease(long seed) throws Exception {
     earlier = EarlierBuild.classLoader();
     start("n2", earlier, directory);
