@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -388,6 +389,7 @@ class AppendContractTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldNeverLoseAnAppendWhenCallsOfOneProducerComeInAnyOrder() {
     for (int round = 0; round < 20; round++) {
       String producer = p + round;

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -191,6 +192,7 @@ class CloseTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldThrowIfANodeClosesWithASentRecordThatIsUnconfirmed() throws InterruptedException {
     RaftLogNode node = cluster.node("n1");
     Producer producer = get(node.log(LOG).producer("p"));

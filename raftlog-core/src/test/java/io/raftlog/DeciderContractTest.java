@@ -199,6 +199,7 @@ class DeciderContractTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldQueueTheCallsOfOneInstanceInsteadOfRetryingThem() throws Exception {
     deposit(bank(0), "hot", 1, 96);
     AtomicInteger attempts = new AtomicInteger();
@@ -472,6 +473,7 @@ class DeciderContractTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldDecideInAConsumersHandler() throws Exception {
     CompletableFuture<Decider.Outcome> fee = new CompletableFuture<>();
     deposit(bank(0), "a", 1, 100);

@@ -41,6 +41,7 @@ class ExpiryContractTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldExpireIdleProducersOnAllNodesUnlessTheyAreOpen() {
     // given: a closed producer, an open producer and a plain id, which all stay idle
     Producer idle = repeated(() -> cluster.log("n1").producer("idle"));

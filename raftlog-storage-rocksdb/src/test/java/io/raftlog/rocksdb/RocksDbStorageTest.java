@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -233,6 +234,7 @@ class RocksDbStorageTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldStoreTheLargestEntryAndCheckpoint() {
     byte[] entry = new byte[32 << 20];
     entry[12345] = 7;

@@ -235,6 +235,7 @@ class NettyClientsTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldReplaceADeadEventLoop() throws Exception {
     NettyDialer dialer = NettyClients.dial(serve(loopback()));
     RaftLogClient client = client(dialer);
