@@ -32,8 +32,12 @@ public final class CheckedFuture<T extends @Nullable Object> extends Completable
   private final Runnable onCheck;
   private final HandlerScope.@Nullable Entry entry;
 
+  /** The write whose own future this is; null for a dependent stage or a flush. */
+  final @Nullable Write<?> write;
+
   /** Creates a future that runs {@code onCheck} at each check, on the checking thread. */
-  CheckedFuture(Runnable onCheck, HandlerScope.@Nullable Entry entry) {
+  CheckedFuture(Runnable onCheck, HandlerScope.@Nullable Entry entry, @Nullable Write<?> write) {
+    this.write = write;
     this.onCheck = onCheck;
     this.entry = entry;
   }
@@ -104,17 +108,17 @@ public final class CheckedFuture<T extends @Nullable Object> extends Completable
   private <U> CompletableFuture<U> recovering(Supplier<CompletableFuture<U>> addStage) {
     onCheck.run();
     CompletableFuture<U> stage = addStage.get();
-    HandlerScope.Entry write = entry;
-    if (write != null) {
-      write.recoveryBegan();
-      observe(stage, thrown -> write.recoveryEnded(thrown == null ? failureOf(this) : null));
+    HandlerScope.Entry call = entry;
+    if (call != null) {
+      call.recoveryBegan();
+      observe(stage, thrown -> call.recoveryEnded(thrown == null ? failureOf(this) : null));
     }
     return stage;
   }
 
   @Override
   public <U> CompletableFuture<U> newIncompleteFuture() {
-    return new CheckedFuture<>(onCheck, entry);
+    return new CheckedFuture<>(onCheck, entry, null);
   }
 
   @Override

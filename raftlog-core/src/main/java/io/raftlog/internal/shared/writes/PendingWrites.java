@@ -4,6 +4,8 @@ import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.shared.BargingLock;
 import io.raftlog.internal.shared.Printable;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -181,7 +183,7 @@ public final class PendingWrites {
     lock.lock();
     try {
       long covered = calls;
-      return new CheckedFuture<>(() -> reportUpTo(covered), null);
+      return new CheckedFuture<>(() -> reportUpTo(covered), null, null);
     } finally {
       lock.unlock();
     }
@@ -284,6 +286,22 @@ public final class PendingWrites {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Returns a future that completes when this account's unchecked writes so far are decided. */
+  public CompletableFuture<?> uncheckedDecisions() {
+    List<CompletableFuture<?>> decisions = new ArrayList<>();
+    lock.lock();
+    try {
+      for (Write<?> each = newest; each != null; each = each.older) {
+        if (!each.isChecked()) {
+          decisions.add(each.decision());
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+    return CompletableFuture.allOf(decisions.toArray(CompletableFuture<?>[]::new));
   }
 
   private @Nullable Write<?> newestUndecided() {

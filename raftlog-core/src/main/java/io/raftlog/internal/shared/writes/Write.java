@@ -63,7 +63,7 @@ public final class Write<T extends @Nullable Object> {
     this.account = account;
     HandlerScope scope = HandlerScope.current();
     this.entry = scope == null ? null : scope.add(logId, order);
-    this.future = new CheckedFuture<>(this::check, entry);
+    this.future = new CheckedFuture<>(this::check, entry, this);
   }
 
   /**
@@ -91,6 +91,18 @@ public final class Write<T extends @Nullable Object> {
       REJECTED.set(outer);
       rejected.forEach(write -> write.account.countRejection(write));
     }
+  }
+
+  /**
+   * Removes the write of a future from its account, because that write is part of another write.
+   * Only the other write's account then decides for how long a close waits.
+   */
+  public static <T> CompletableFuture<T> asPart(CompletableFuture<T> future) {
+    if (future instanceof CheckedFuture<T> checked && checked.write != null) {
+      checked.write.check();
+      checked.write.account.remove(checked.write);
+    }
+    return future;
   }
 
   /** Returns the future for the application. */
@@ -162,10 +174,18 @@ public final class Write<T extends @Nullable Object> {
     future.complete(result);
   }
 
-  public void fail(Throwable cause) {
+  /**
+   * Announces {@link #fail}, so that later writes see their {@link #obstacle}. Runs no callback of
+   * the application, so the caller may hold a lock.
+   */
+  public void markFailed(Throwable cause) {
     failure = cause;
     account.recount(this);
     decide(cause);
+  }
+
+  public void fail(Throwable cause) {
+    markFailed(cause);
     future.completeExceptionally(cause);
   }
 
