@@ -3,6 +3,7 @@ package io.raftlog.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.NodeClosedException;
 import io.raftlog.internal.shared.NonBlockingThread;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class AppendFailuresTest {
-  @AutoClose private final LogLines lines = new LogLines();
+  @AutoClose private final LogLines lines = new LogLines("io.raftlog");
 
   @Test
   @RaftLogCluster(nodes = 1)
@@ -75,7 +76,7 @@ class AppendFailuresTest {
     }
     assertThat(failures.count()).isEqualTo(4);
     assertThat(lines.warnings().toString())
-        .contains("no leader within 1 ms", "closing with 3 unacknowledged", "2 append(s)");
+        .contains("no leader within 1 ms", "closed with 3 appends", "2 append(s)");
   }
 
   @Test
@@ -106,7 +107,8 @@ class AppendFailuresTest {
       closing.start();
       cluster.await(() -> closing.getState() == Thread.State.TIMED_WAITING);
 
-      assertThat(template.send("test", "late")).isCompletedExceptionally();
+      assertThatThrownBy(() -> template.send("test", "late"))
+          .isInstanceOf(NodeClosedException.class);
       assertThat(template.append("test", "late")).isCompletedExceptionally();
       cluster.restart(cluster.node("n2"));
       closing.join();

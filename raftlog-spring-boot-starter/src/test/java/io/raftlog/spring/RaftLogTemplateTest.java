@@ -9,7 +9,6 @@ import io.raftlog.AppendResult;
 import io.raftlog.BackpressureException;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
-import io.raftlog.Message;
 import io.raftlog.NoLeaderException;
 import io.raftlog.NodeClosedException;
 import io.raftlog.Producer;
@@ -21,9 +20,7 @@ import io.raftlog.junit.TestCluster;
 import io.raftlog.spring.internal.observation.Observations;
 import io.raftlog.spring.internal.payloads.JsonConverters;
 import io.raftlog.spring.internal.payloads.TypeCollisions;
-import io.raftlog.spring.internal.template.AppendFailures;
 import io.raftlog.spring.internal.template.LazyProducer;
-import io.raftlog.spring.internal.template.TemplateThreads;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -158,17 +155,12 @@ class RaftLogTemplateTest {
   void shouldNotWaitOnCloseForAnAppendThatTimedOutUnsent(TestCluster cluster) {
     RaftLogClient client = cluster.addClient();
     cluster.kill(cluster.node("n1"));
-    LazyProducer producer =
-        new LazyProducer(
-            client.log("test"),
-            "shop",
-            false,
-            new AppendFailures(client.id()),
-            new TemplateThreads(client.id()));
-    var late = producer.append(List.of(Message.of(new byte[1])), Duration.ofMillis(20));
+    RaftLogTemplate template =
+        new RaftLogTemplate(client, "shop", new JsonConverters.Missing(), Duration.ofHours(1));
+    var late = template.append("test", "late", Duration.ofMillis(20));
     assertThatThrownBy(() -> cluster.await(late)).isInstanceOf(NoLeaderException.class);
 
-    assertThat(producer.whenIdle()).isDone();
+    cluster.await(CompletableFuture.runAsync(template::close));
   }
 
   @Test
@@ -218,7 +210,7 @@ class RaftLogTemplateTest {
         IntStream.range(0, LazyProducer.MAX_QUEUED_APPENDS)
             .filter(i -> template.append("test", "").isDone())
             .count();
-    template.close();
+    assertThatThrownBy(template::close).isInstanceOf(AppendOutcomeUnknownException.class);
 
     assertThat(refused).isEqualTo(1);
     assertThatThrownBy(tooLarge::join).hasCauseInstanceOf(BackpressureException.class);
@@ -255,7 +247,7 @@ class RaftLogTemplateTest {
     FutureTask<AppendResult> export =
         sendAll(cluster, template, Collections.nCopies(LazyProducer.MAX_QUEUED_APPENDS + 1, "row"));
 
-    template.close();
+    assertThatThrownBy(template::close).isInstanceOf(AppendOutcomeUnknownException.class);
 
     assertThatThrownBy(() -> export.get(1, TimeUnit.MINUTES))
         .hasRootCauseInstanceOf(NodeClosedException.class);

@@ -1,6 +1,5 @@
 package io.raftlog.examples.spring;
 
-import io.raftlog.AppendResult;
 import io.raftlog.DeadLetter;
 import io.raftlog.LogRecord;
 import io.raftlog.spring.RaftLogHeader;
@@ -10,7 +9,6 @@ import io.raftlog.spring.RaftLogType;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -37,7 +35,7 @@ class Billing {
   }
 
   /**
-   * Appends an invoice for an order. The order counts as processed when the append completes. A
+   * Appends an invoice for an order. The order is committed only when the invoice is stored. A
    * blank order goes to the dead-letter log "unbilled".
    */
   @RaftLogListener(
@@ -45,18 +43,18 @@ class Billing {
       subscription = "billing",
       deadLetterLog = "unbilled",
       noRetryOn = IllegalArgumentException.class)
-  CompletableFuture<AppendResult> bill(
-      String order, @RaftLogHeader("shop") @Nullable String shop, LogRecord record) {
+  void bill(String order, @RaftLogHeader("shop") @Nullable String shop, LogRecord record) {
     if (order.isBlank()) {
       throw new IllegalArgumentException("the order is blank");
     }
-    return logs.append(
-        "invoices",
-        new Invoice(
-            record.keyText(),
-            DeadLetter.originalOffset(record),
-            shop != null ? shop : record.producerId(), // A numbered order has no header.
-            Instant.ofEpochMilli(record.timestamp())));
+    var unused =
+        logs.append(
+            "invoices",
+            new Invoice(
+                record.keyText(),
+                DeadLetter.originalOffset(record),
+                shop != null ? shop : record.producerId(), // A numbered order has no header.
+                Instant.ofEpochMilli(record.timestamp())));
   }
 
   /**

@@ -9,6 +9,7 @@ import io.raftlog.internal.shared.Causes;
 import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.RedactedException;
 import io.raftlog.internal.shared.deadletters.DeadLetterSource;
+import io.raftlog.internal.shared.writes.HandlerScope;
 import io.raftlog.spring.PayloadConverter;
 import io.raftlog.spring.RaftLogHandler;
 import io.raftlog.spring.RaftLogListener;
@@ -31,12 +32,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** A validated {@link RaftLogListener} method, with its placeholders resolved. Immutable. */
@@ -56,6 +59,8 @@ public record ListenerMethod(
   private static final String OMITTED = "\0";
 
   private static final int MAX_SHARED_NAME_BYTES = 240;
+
+  private static final ThreadLocal<@Nullable ListenerMethod> RUNNING = new ThreadLocal<>();
 
   public static ListenerMethod of(
       String beanName,
@@ -264,12 +269,38 @@ public record ListenerMethod(
 
   /** Calls the method, waits until it is done, and throws its failure without a wrapper. */
   void call(Object[] values) throws Exception {
+    RUNNING.set(this);
     try {
       if (method.invoke(bean, values) instanceof CompletionStage<?> stage) {
-        ModuleWaits.get(stage.toCompletableFuture());
+        await(stage);
       }
     } catch (InvocationTargetException | ExecutionException e) {
       ReflectionUtils.rethrowException(Objects.requireNonNullElse(e.getCause(), e));
+    } finally {
+      RUNNING.remove();
     }
+  }
+
+  /** Waits outside the handler's scope, where a failure would count as seen by the listener. */
+  private static void await(CompletionStage<?> stage)
+      throws InterruptedException, ExecutionException {
+    HandlerScope scope = HandlerScope.replace(null);
+    try {
+      ModuleWaits.get(stage.toCompletableFuture());
+    } finally {
+      var unused = HandlerScope.replace(scope);
+    }
+  }
+
+  /**
+   * Whether the calling thread is running the listener method with this qualified name. Spring
+   * names a declared transaction after the method that has begun it.
+   */
+  public static boolean isRunning(@Nullable String qualifiedName) {
+    ListenerMethod running = RUNNING.get();
+    return running != null
+        && ClassUtils.getQualifiedMethodName(
+                running.method, AopProxyUtils.ultimateTargetClass(running.bean))
+            .equals(qualifiedName);
   }
 }

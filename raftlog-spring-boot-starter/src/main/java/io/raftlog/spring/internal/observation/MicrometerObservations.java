@@ -11,6 +11,7 @@ import io.raftlog.ConsumeHandler;
 import io.raftlog.Decider;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
+import io.raftlog.internal.shared.writes.CheckedFuture;
 import io.raftlog.spring.internal.payloads.Payloads;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -92,14 +93,15 @@ public final class MicrometerObservations implements Observations, SmartInitiali
       observation.error(e).stop();
       throw e;
     }
-    var unused =
-        result.whenComplete(
-            (appended, failure) -> {
-              if (failure != null) {
-                observation.error(failure);
-              }
-              observation.stop();
-            });
+    // A plain callback would count as the application's check of the future.
+    CheckedFuture.observe(
+        result,
+        failure -> {
+          if (failure != null) {
+            observation.error(failure);
+          }
+          observation.stop();
+        });
     return result;
   }
 

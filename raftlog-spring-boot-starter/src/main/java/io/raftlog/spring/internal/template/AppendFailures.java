@@ -3,10 +3,12 @@ package io.raftlog.spring.internal.template;
 import io.raftlog.AccessRefusedException;
 import io.raftlog.Failure;
 import io.raftlog.NodeId;
+import io.raftlog.RetryLaterException;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.spring.RaftLogTemplate;
 import io.raftlog.spring.internal.RecurringWarnings;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
@@ -44,15 +46,20 @@ public final class AppendFailures {
   /**
    * Adds a failure that the log has reported for a request. A request does not use the template's
    * producer id. An invalid or reused request is the remote caller's mistake, and must raise no
-   * alert.
+   * alert. A withdrawn request is no failure.
    */
   public void addRequest(String logId, Throwable cause) {
-    if (!(cause instanceof IllegalArgumentException || cause instanceof SequenceReusedException)) {
+    if (!(cause instanceof IllegalArgumentException
+        || cause instanceof SequenceReusedException
+        || cause instanceof CancellationException)) {
       report(logId, cause, true, "");
     }
   }
 
   private void report(String logId, Throwable cause, boolean isCountedByLog, String advice) {
+    if (cause instanceof RetryLaterException) {
+      return; // The listener's slice was released, and its next owner makes the append.
+    }
     count.incrementAndGet();
     if (!isCountedByLog) {
       logMetrics.accept(logId, cause);

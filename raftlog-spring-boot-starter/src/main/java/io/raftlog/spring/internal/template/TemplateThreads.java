@@ -2,6 +2,7 @@ package io.raftlog.spring.internal.template;
 
 import io.raftlog.NodeId;
 import io.raftlog.internal.shared.ModuleThreads;
+import io.raftlog.internal.shared.writes.CheckedFuture;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -56,7 +57,7 @@ public final class TemplateThreads {
   /** Runs a task after a timeout, unless the future has completed by then. */
   void onTimeout(CompletableFuture<?> future, Duration timeout, Runnable task) {
     Future<?> timer = callbacks.schedule(task, timeout);
-    var unused = future.whenComplete((result, failure) -> timer.cancel(false));
+    CheckedFuture.observe(future, failure -> timer.cancel(false));
   }
 
   /** Runs the action that completes a future, on the current thread if that is allowed. */
