@@ -231,12 +231,22 @@ public final class PendingWrites {
 
   /**
    * Counts a producer's registration until the stages that depend on it have run. Those stages may
-   * append records, which a close must also wait for.
+   * append records, which a close must also wait for. Cancelling the returned future ends the wait.
    */
   public <T> CompletableFuture<T> watchRegistration(CompletableFuture<T> call) {
     AtomicInteger count = root().registrations;
     count.incrementAndGet();
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    var unusedCount = ended.thenRun(count::decrementAndGet);
     CompletableFuture<T> result = new CompletableFuture<>();
+    var unusedCancellation =
+        result.exceptionally(
+            thrown -> {
+              if (result.isCancelled()) {
+                ended.complete(true);
+              }
+              return null;
+            });
     var unused =
         call.whenComplete(
             (value, thrown) -> {
@@ -245,7 +255,7 @@ public final class PendingWrites {
               } else {
                 result.completeExceptionally(thrown);
               }
-              count.decrementAndGet();
+              ended.complete(true);
             });
     return result;
   }
