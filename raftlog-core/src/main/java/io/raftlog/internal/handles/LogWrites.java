@@ -11,7 +11,7 @@ import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.internal.replica.read.LogReader;
 import io.raftlog.internal.shared.NonBlockingThread;
 import io.raftlog.internal.shared.Printable;
-import io.raftlog.internal.shared.writes.PendingWrites;
+import io.raftlog.internal.shared.writes.WriteAccount;
 import io.raftlog.internal.shared.writes.WriteOrder;
 import io.raftlog.internal.shared.writes.Writes;
 import io.raftlog.internal.support.AppendGate;
@@ -59,7 +59,7 @@ final class LogWrites implements ProducerLog {
       TaskTimer timer,
       CapacityWaiters capacityWaiters,
       LongSupplier nonces,
-      PendingWrites instance,
+      WriteAccount instance,
       Duration closeTimeout) {
     this.writes =
         new Writes(log.logId(), instance.newAccount("log " + log.logId()), capacityWaiters::await);

@@ -2,7 +2,7 @@ package io.raftlog.internal.node;
 
 import io.raftlog.NodeClosedException;
 import io.raftlog.internal.shared.NonBlockingThread;
-import io.raftlog.internal.shared.writes.PendingWrites;
+import io.raftlog.internal.shared.writes.WriteAccount;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  *   <li>Report the records that may be lost.
  * </ol>
  */
-record WriteFlush(PendingWrites writes, InstanceRuntime runtime) {
+record WriteFlush(WriteAccount writes, InstanceRuntime runtime) {
   /** How long another thread may need to check the future of a call that has just failed. */
   private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -28,7 +28,7 @@ record WriteFlush(PendingWrites writes, InstanceRuntime runtime) {
     runtime.waitWhile(writes::hasUndecided, beganNanos, timeoutNanos);
   }
 
-  /** See {@link PendingWrites#report}. */
+  /** See {@link WriteAccount#report}. */
   void report(String advice) {
     writes.seal();
     runtime.waitWhile(writes::hasUnreportedFailure, runtime.timer().nowNanos(), CHECK_NANOS);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>The constructor adds the write to the {@link HandlerScope} of the calling thread, if any.
- *   <li>From {@link #accept} on, the write counts in its {@link PendingWrites}.
+ *   <li>From {@link #accept} on, the write counts in its {@link WriteAccount}.
  *   <li>If it cannot be sent, it is {@linkplain #reject rejected}, or {@linkplain #discard
  *       discarded} because the call has thrown.
  *   <li>Otherwise it later {@linkplain #succeed succeeds} or {@linkplain #fail fails}.
@@ -30,7 +30,7 @@ public final class Write<T extends @Nullable Object> {
   /** The writes that were rejected during the current thread's {@link #tryAccept}. */
   private static final ThreadLocal<@Nullable List<Write<?>>> REJECTED = new ThreadLocal<>();
 
-  private final PendingWrites account;
+  private final WriteAccount account;
   private final CheckedFuture<T> future;
 
   /** The write's place in the handler call to which it belongs, or null. */
@@ -44,7 +44,7 @@ public final class Write<T extends @Nullable Object> {
 
   @Nullable Write<?> older;
   @Nullable Write<?> newer;
-  PendingWrites.Counted counted = PendingWrites.Counted.NO;
+  WriteAccount.Counted counted = WriteAccount.Counted.NO;
 
   private volatile boolean isChecked;
   private volatile @Nullable Throwable failure;
@@ -59,7 +59,7 @@ public final class Write<T extends @Nullable Object> {
   private volatile @Nullable CompletableFuture<Boolean> awaited;
 
   /** Begins a write. In a handler, this waits for the earlier writes that it must follow. */
-  public Write(PendingWrites account, String logId, WriteOrder order) {
+  public Write(WriteAccount account, String logId, WriteOrder order) {
     this.account = account;
     HandlerScope scope = HandlerScope.current();
     this.entry = scope == null ? null : scope.add(logId, order);
@@ -127,7 +127,7 @@ public final class Write<T extends @Nullable Object> {
   }
 
   /**
-   * Counts the write as pending. The caller must then look at {@link PendingWrites#rejection}, and
+   * Counts the write as pending. The caller must then look at {@link WriteAccount#rejection}, and
    * reject the write if a close has begun.
    */
   public void accept() {

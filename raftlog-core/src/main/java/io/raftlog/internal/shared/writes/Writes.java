@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param capacity waits as {@link RaftLog#whenRoom} does
  */
-public record Writes(String logId, PendingWrites account, Capacity capacity) {
+public record Writes(String logId, WriteAccount account, Capacity capacity) {
   /** Retries a call for as long as it is rejected for lack of capacity. */
   public interface Capacity {
     <T> CompletableFuture<T> await(Supplier<CompletableFuture<T>> call) throws InterruptedException;
@@ -29,11 +29,11 @@ public record Writes(String logId, PendingWrites account, Capacity capacity) {
   public static Writes of(RaftLog log) {
     return log instanceof Source source
         ? source.writes()
-        : new Writes(log.id(), new PendingWrites("log " + log.id()), log::whenRoom);
+        : new Writes(log.id(), new WriteAccount("log " + log.id()), log::whenRoom);
   }
 
   /** Returns writes to the same log that count in another account. */
-  public Writes in(PendingWrites other) {
+  public Writes in(WriteAccount other) {
     return new Writes(logId, other, capacity);
   }
 

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * <p>A node or client has one account, which includes the accounts of its logs, producers and
  * templates. An account only counts its failed writes, so its size does not grow with them.
  */
-public final class PendingWrites {
-  private static final Logger LOG = LoggerFactory.getLogger(PendingWrites.class);
+public final class WriteAccount {
+  private static final Logger LOG = LoggerFactory.getLogger(WriteAccount.class);
 
   /** Which accounts count a write as failed and unchecked. */
   enum Counted {
@@ -36,10 +36,10 @@ public final class PendingWrites {
   private final String owner;
 
   /** The account of the node or client; null in that account itself. */
-  private final @Nullable PendingWrites instance;
+  private final @Nullable WriteAccount instance;
 
   /** The included accounts that have pending writes. */
-  private final Set<PendingWrites> busy = ConcurrentHashMap.newKeySet();
+  private final Set<WriteAccount> busy = ConcurrentHashMap.newKeySet();
 
   private final AtomicInteger registrations = new AtomicInteger();
   private volatile @Nullable RaftLogException rejection;
@@ -65,21 +65,21 @@ public final class PendingWrites {
   private @Nullable Throwable lastCause;
 
   /** Creates the account of a node or client. {@code owner} names it in messages. */
-  public PendingWrites(String owner) {
+  public WriteAccount(String owner) {
     this(owner, null);
   }
 
-  private PendingWrites(String owner, @Nullable PendingWrites instance) {
+  private WriteAccount(String owner, @Nullable WriteAccount instance) {
     this.owner = owner;
     this.instance = instance;
   }
 
   /** Creates an account that the account of the same node or client includes. */
-  public PendingWrites newAccount(String newOwner) {
-    return new PendingWrites(newOwner, root());
+  public WriteAccount newAccount(String newOwner) {
+    return new WriteAccount(newOwner, root());
   }
 
-  private PendingWrites root() {
+  private WriteAccount root() {
     return instance == null ? this : instance;
   }
 
