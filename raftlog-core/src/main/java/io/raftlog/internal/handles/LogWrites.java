@@ -183,8 +183,7 @@ final class LogWrites implements ProducerLog {
       ProducerId producer, long firstSequence, RecordBodies records) {
     sizes().check(producer, firstSequence, records);
     return writes.start(
-        WriteOrder.ofSequences(producer.toString()),
-        () -> appends.append(producer, firstSequence, records));
+        WriteOrder.ofSequences(producer), () -> appends.append(producer, firstSequence, records));
   }
 
   /** Runs all pending retries without waiting for their backoff. */

@@ -83,9 +83,11 @@ final class Delivery {
   private final ArrayDeque<Ended> unsettled = new ArrayDeque<>(1);
   private volatile @Nullable Running running;
   private volatile @Nullable Runnable interrupt;
-  private volatile long lastCalledOffset = -1;
   private volatile boolean hasReturned;
   private boolean isAbandoned;
+
+  /** Written before {@link #running}, which publishes it. */
+  private long lastCalledOffset = -1;
 
   /** When the consumer first saw that the slice is retired. Used only by its serial tasks. */
   private OptionalLong retiredNanos = OptionalLong.empty();
@@ -227,8 +229,12 @@ final class Delivery {
         return false;
       }
       long nanos = ownNanos(current, call.nowNanos());
-      unsettled.add(new Ended(current.batch, nanos, nextOffset, writes.count(), thrown));
-      settled = settleLocked();
+      if (thrown == null && writes.count() == 0) {
+        settled = advance(current.batch, nanos, nextOffset);
+      } else {
+        unsettled.add(new Ended(current.batch, nanos, nextOffset, writes.count(), thrown));
+        settled = settleLocked();
+      }
     } finally {
       lock.unlock();
     }
@@ -254,13 +260,17 @@ final class Delivery {
   private int settleLocked() {
     int settled = 0;
     for (Ended next = unsettled.peek(); next != null && hasSucceeded(next); ) {
-      slice.batchLimit.callSucceeded(next.batch.size(), next.nanos);
-      slice.batchHandled(next.batch.lastOffset(), next.nextOffset);
-      settled += next.batch.size();
+      settled += advance(next.batch, next.nanos, next.nextOffset);
       unsettled.remove();
       next = unsettled.peek();
     }
     return settled;
+  }
+
+  private int advance(SliceBatch batch, long nanos, long nextOffset) {
+    slice.batchLimit.callSucceeded(batch.size(), nanos);
+    slice.batchHandled(batch.lastOffset(), nextOffset);
+    return batch.size();
   }
 
   private boolean hasSucceeded(Ended ended) {

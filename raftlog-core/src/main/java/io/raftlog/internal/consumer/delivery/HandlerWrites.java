@@ -261,9 +261,11 @@ final class HandlerWrites extends HandlerScope {
     boolean hasFailed = write.failure != null && !write.isRecovered;
     boolean isPending = !write.isDecided || (hasFailed && write.recoveries > 0);
     var unused = isPending ? pending.put(write.number, write) : pending.remove(write.number);
-    unused =
-        hasFailed && !isPending ? failed.put(write.number, write) : failed.remove(write.number);
-    hasFailures = !failed.isEmpty();
+    if (write.failure != null) {
+      unused =
+          hasFailed && !isPending ? failed.put(write.number, write) : failed.remove(write.number);
+      hasFailures = !failed.isEmpty();
+    }
     if (wasIdle == pending.isEmpty()) {
       return false;
     }

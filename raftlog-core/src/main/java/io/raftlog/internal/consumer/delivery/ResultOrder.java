@@ -81,10 +81,12 @@ final class ResultOrder {
       sharedOrders.clear();
     } else if (pending.test(firstOfRecord, end)) {
       Hold hold = new Hold(end, holdsNextRecord);
-      records.stream()
-          .map(this::keyOf)
-          .filter(Objects::nonNull)
-          .forEach(key -> holds.put(key, hold));
+      for (LogRecord record : records) {
+        Object key = keyOf(record);
+        if (key != null) {
+          holds.put(key, hold);
+        }
+      }
     }
     followsWrites = false;
     for (int i = 0; i < next.size() && !holds.isEmpty(); i++) {

@@ -35,7 +35,7 @@ public record WriteOrder(Kind kind, @Nullable Object name) {
     return new WriteOrder(Kind.PRODUCER, producer);
   }
 
-  public static WriteOrder ofSequences(String producerId) {
+  public static WriteOrder ofSequences(Object producerId) {
     return new WriteOrder(Kind.SEQUENCES, producerId);
   }
 
