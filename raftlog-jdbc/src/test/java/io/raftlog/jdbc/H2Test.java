@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -29,6 +30,7 @@ class H2Test {
   }
 
   @Nested
+  @Tag("slow")
   class MoveCommand extends MoveToContract {
     @Override
     String createDatabase() {
@@ -42,6 +44,7 @@ class H2Test {
   }
 
   @Nested
+  @Tag("slow")
   class ReplayedCopies extends ReplayContract {
     @Override
     String createDatabase() {
@@ -55,6 +58,7 @@ class H2Test {
   }
 
   @Nested
+  @Tag("slow")
   class Conversions extends ConversionContract {
     @Override
     String createDatabase() {
@@ -81,6 +85,7 @@ class H2Test {
   }
 
   @Nested
+  @Tag("slow")
   class LostCommits extends LostCommitsContract {
     @Override
     String createDatabase() {

@@ -101,6 +101,7 @@ class NettyClientsTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldCarryRecordsOfAllSizes() throws Exception {
     assertCarriesRecordsOfAllSizes(client(NettyClients.dial(serve(loopback()))).log("orders"));
   }
