@@ -31,6 +31,7 @@ class H2Test {
 
   @Nested
   @Tag("slow")
+  @Execution(ExecutionMode.CONCURRENT)
   class MoveCommand extends MoveToContract {
     @Override
     String createDatabase() {
@@ -45,6 +46,7 @@ class H2Test {
 
   @Nested
   @Tag("slow")
+  @Execution(ExecutionMode.CONCURRENT)
   class ReplayedCopies extends ReplayContract {
     @Override
     String createDatabase() {
@@ -59,6 +61,7 @@ class H2Test {
 
   @Nested
   @Tag("slow")
+  @Execution(ExecutionMode.CONCURRENT)
   class Conversions extends ConversionContract {
     @Override
     String createDatabase() {
@@ -72,6 +75,7 @@ class H2Test {
   }
 
   @Nested
+  @Execution(ExecutionMode.CONCURRENT)
   class Outboxes extends OutboxContract {
     @Override
     String createDatabase() {
@@ -86,6 +90,7 @@ class H2Test {
 
   @Nested
   @Tag("slow")
+  @Execution(ExecutionMode.CONCURRENT)
   class LostCommits extends LostCommitsContract {
     @Override
     String createDatabase() {
@@ -99,6 +104,7 @@ class H2Test {
   }
 
   @Nested
+  @Execution(ExecutionMode.CONCURRENT)
   class Consumers extends ConsumerContract {
     @Override
     String createDatabase() {

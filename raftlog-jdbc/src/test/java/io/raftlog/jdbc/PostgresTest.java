@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the database contract tests on a real PostgreSQL server, plus scenarios that H2 cannot
- * reproduce.
+ * reproduce. The nested classes run concurrently, and share one database.
  */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
@@ -57,7 +57,7 @@ class PostgresTest {
     return withSchema(server.createDatabase(), schema);
   }
 
-  private static String withSchema(String url, String schema) throws SQLException {
+  static String withSchema(String url, String schema) throws SQLException {
     try (Connection connection = DriverManager.getConnection(url)) {
       Sql.update(connection, "CREATE SCHEMA " + schema);
     }
@@ -159,19 +159,6 @@ class PostgresTest {
 
   @Nested
   class Conversions extends ConversionContract {
-    @Override
-    String createDatabase() throws SQLException {
-      return newUrl();
-    }
-
-    @Override
-    String createOtherDatabase() throws SQLException {
-      return otherUrl(admin.getSchema());
-    }
-  }
-
-  @Nested
-  class OffsetRows extends SliceLocksContract {
     @Override
     String createDatabase() throws SQLException {
       return newUrl();
