@@ -11,6 +11,7 @@ import static io.raftlog.Pipeline.numbers;
 import static io.raftlog.TestCluster.get;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -132,6 +134,72 @@ class HandlerWritesContractTest {
     get(app.log(ORDERS).skip(GROUP, 1));
     pipeline.awaitCommitted();
     assertThat(pipeline.texts(INVOICES)).containsExactly("other", "0", "2", "3");
+  }
+
+  @Test
+  void shouldSendTheLaterRequestsOfAKeyIfTheHandlerRecoversAfterItHasStartedThem() {
+    get(app.events(INVOICES).appendRequest("1", Message.ofText("other").withTextKey("key")));
+    pipeline.order(4, offset -> "key");
+
+    app.log(ORDERS)
+        .consumeBatches(
+            GROUP,
+            STRICT,
+            batch ->
+                batch.stream()
+                    .map(order -> request(INVOICES, order))
+                    .toList()
+                    .forEach(write -> catchThrowable(write::join)));
+
+    pipeline.awaitCommitted();
+    assertThat(pipeline.texts(INVOICES)).containsExactly("other", "0", "2", "3");
+    assertThat(pipeline.texts(FAILED)).isEmpty();
+  }
+
+  @Test
+  void shouldKeepTheOrderOfABatchsResultsThatHaveKeysOfTheirOwn() {
+    get(app.events(INVOICES).appendRequest("1", Message.ofText("other").withTextKey("invoice 1")));
+    pipeline.order(4, offset -> "customer");
+    Events invoices = app.events(INVOICES);
+
+    ConsumerFeed feed =
+        app.log(ORDERS)
+            .consumeBatches(
+                GROUP,
+                ConsumeOptions.DEFAULT,
+                batch -> {
+                  for (LogRecord order : batch) {
+                    String id = order.text();
+                    invoices.appendRequest(id, Message.ofText(id).withTextKey("invoice " + id));
+                  }
+                });
+
+    awaitProblem(feed, SequenceReusedException.class.getName());
+    assertThat(pipeline.texts(INVOICES)).containsExactly("other", "0");
+  }
+
+  @Test
+  void shouldKeepTheOrderOfABatchWhoseHandlerReplacesItsFencedProducer() {
+    AtomicReference<Producer> current = new AtomicReference<>(producer(INVOICES));
+    get(pipeline.node.log(INVOICES).producer(GROUP));
+    pipeline.order(3, offset -> "key");
+
+    app.log(ORDERS)
+        .consumeBatches(
+            GROUP,
+            STRICT,
+            batch -> {
+              for (LogRecord order : batch) {
+                CompletableFuture<?> sent = current.get().send(Message.ofText(order.text()));
+                if (calls.getAndIncrement() == 0) {
+                  soon(sent::isDone);
+                  current.set(producer(INVOICES));
+                }
+              }
+            });
+
+    pipeline.awaitCommitted();
+    assertThat(pipeline.texts(INVOICES)).isEqualTo(numbers(3));
   }
 
   @Test

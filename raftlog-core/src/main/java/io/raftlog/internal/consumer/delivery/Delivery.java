@@ -139,7 +139,8 @@ final class Delivery {
         }
         List<LogRecord> part =
             to - from == 1 ? List.of(records.get(from)) : List.copyOf(records.subList(from, to));
-        if (!writes.tryBeginCall(part, from == 0 ? firstAttempt : 1)) {
+        boolean isRepeated = part.get(0).offset() <= slice.withheldOffset;
+        if (!writes.tryBeginCall(part, from == 0 ? firstAttempt : 1, isRepeated)) {
           return;
         }
         SliceBatch batch = new SliceBatch(call, part, slice, batchFrom, writes);
@@ -295,6 +296,9 @@ final class Delivery {
       return null;
     }
     HandlerWrites.Failure write = writes.failureBefore(first.writesEnd);
+    if (write != null && write.cause() instanceof HandlerWrites.WithheldWrites) {
+      slice.withheldOffset = first.batch.lastOffset();
+    }
     Failed thrown = first.thrown;
     if (write == null || (thrown != null && findRetryLater(thrown.cause) != null)) {
       return thrown;

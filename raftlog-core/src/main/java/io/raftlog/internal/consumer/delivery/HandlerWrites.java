@@ -42,6 +42,7 @@ final class HandlerWrites extends HandlerScope {
     boolean isDecided;
     boolean isRecovered;
     boolean isPolled;
+    boolean hasWithheld;
     int recoveries;
     @Nullable Throwable failure;
 
@@ -50,6 +51,10 @@ final class HandlerWrites extends HandlerScope {
       this.logId = logId;
       this.order = order;
       this.firstOfRecord = results.firstOfRecord();
+    }
+
+    boolean is(WriteOrder.Kind kind) {
+      return order != null && order.kind() == kind;
     }
 
     @Override
@@ -66,9 +71,7 @@ final class HandlerWrites extends HandlerScope {
             failure = cause;
             hasWaitedLong |= timer.nowNanos() - sinceNanos >= Timings.WRITE_NANOS;
             hasLostProducer |=
-                cause instanceof SequenceReusedException
-                    && order != null
-                    && order.kind() == WriteOrder.Kind.PRODUCER;
+                cause instanceof SequenceReusedException && is(WriteOrder.Kind.PRODUCER);
           });
     }
 
@@ -101,7 +104,29 @@ final class HandlerWrites extends HandlerScope {
 
     /** Another exception, such as the timeout of a wait, does not show the write's failure. */
     private void maybeRecover(@Nullable Throwable seen) {
-      isRecovered |= seen != null && Causes.of(seen).anyMatch(cause -> cause.equals(failure));
+      if (seen == null
+          || failure instanceof WithheldWrites
+          || Causes.of(seen).noneMatch(cause -> cause.equals(failure))) {
+        return;
+      }
+      if (hasWithheld) {
+        failure = new WithheldWrites();
+      } else {
+        isRecovered = true;
+      }
+    }
+  }
+
+  /**
+   * Fails a call that has recovered from a write's failure only after later writes had failed
+   * unsent because of it. Their records would be lost, so the call is repeated, and then sends
+   * them.
+   */
+  static final class WithheldWrites extends RetryLaterException {
+    private static final long serialVersionUID = 1;
+
+    WithheldWrites() {
+      super("the handler's writes behind a failed write were not sent", Duration.ZERO);
     }
   }
 
@@ -125,6 +150,7 @@ final class HandlerWrites extends HandlerScope {
   private long pendingSinceNanos;
   private long pastWaitNanos;
   private int attempt;
+  private boolean isRepeated;
 
   private volatile long count;
   private volatile boolean hasFailures;
@@ -148,9 +174,15 @@ final class HandlerWrites extends HandlerScope {
     this.results = new ResultOrder(hasTotalOrder, this::isPending);
   }
 
-  /** Begins a handler call, unless a write has failed or the records must wait for a write. */
-  boolean tryBeginCall(List<LogRecord> records, int callAttempt) {
+  /**
+   * Begins a handler call, unless a write has failed or the records must wait for a write.
+   *
+   * @param followsWithheldWrites whether the records' last call has ended with {@link
+   *     WithheldWrites}
+   */
+  boolean tryBeginCall(List<LogRecord> records, int callAttempt, boolean followsWithheldWrites) {
     attempt = callAttempt;
+    isRepeated = followsWithheldWrites;
     if (count == 0) {
       // No other thread knows this object before the first write.
       results.begin(records, 0);
@@ -217,11 +249,16 @@ final class HandlerWrites extends HandlerScope {
   private @Nullable Throwable findEarlierFailure(Tracked write) {
     lock.lock();
     try {
-      return failed.headMap(write.number).values().stream()
-          .filter(earlier -> earlier.number < write.firstOfRecord || holdsBack(earlier, write))
-          .map(earlier -> Objects.requireNonNull(earlier.failure))
-          .findFirst()
-          .orElse(null);
+      for (Tracked earlier : failed.headMap(write.number).values()) {
+        if (earlier.number < write.firstOfRecord) {
+          return earlier.failure;
+        }
+        if (holdsBack(earlier, write) && !(isRepeated && isFinal(earlier))) {
+          earlier.hasWithheld |= isFinal(earlier);
+          return earlier.failure;
+        }
+      }
+      return null;
     } finally {
       lock.unlock();
     }
@@ -230,10 +267,17 @@ final class HandlerWrites extends HandlerScope {
   private static boolean holdsBack(Tracked earlier, Tracked write) {
     // A handler that tests for a rejection may be retrying in a loop, which would never end.
     boolean mayBeRetry = earlier.failure instanceof BackpressureException && earlier.isPolled;
-    return !mayBeRetry
-        && earlier.logId.equals(write.logId)
-        && Objects.equals(earlier.order, write.order)
-        && !WriteOrder.NONE.equals(write.order);
+    // A handler may have replaced a producer that has stopped.
+    boolean hasSameOrder =
+        (earlier.is(WriteOrder.Kind.PRODUCER) && write.is(WriteOrder.Kind.PRODUCER))
+            || (Objects.equals(earlier.order, write.order) && !write.is(WriteOrder.Kind.NONE));
+    return !mayBeRetry && hasSameOrder && earlier.logId.equals(write.logId);
+  }
+
+  /** Whether a write would fail again, while the next write of its key may well succeed. */
+  private static boolean isFinal(Tracked write) {
+    return write.is(WriteOrder.Kind.KEY)
+        && WriteFaults.isFaultOfRecord(Objects.requireNonNull(write.failure));
   }
 
   private void update(Tracked write, Runnable change) {

@@ -1,7 +1,10 @@
 package io.raftlog.internal.consumer.delivery;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftlog.LogRecord;
 import io.raftlog.internal.shared.writes.WriteOrder;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  *       slice, all records count as one key.
  *   <li>It need not wait for writes that a producer keeps in order. If it then writes to the same
  *       log in another way, that write waits instead.
- *   <li>Within one call, a write waits for the previous write to the same log and key. Writes whose
- *       key is unknown count as one key if the call's batch repeats a key.
+ *   <li>Within one call, a write waits for the previous write to the same log and key. If the
+ *       call's batch repeats a key, all writes with other keys than the batch's count as one key,
+ *       because any two of them may be results of that key.
  * </ol>
  */
 final class ResultOrder {
@@ -63,7 +67,10 @@ final class ResultOrder {
   /** Whether an earlier record with a key of the current records had writes. */
   private boolean followsWrites;
 
-  private @Nullable Boolean repeatsKey;
+  /** The keys of the current records; null until a write needs them. */
+  private @Nullable Set<Object> keys;
+
+  private boolean repeatsKey;
 
   ResultOrder(boolean hasTotalOrder, Pending pending) {
     this.hasTotalOrder = hasTotalOrder;
@@ -110,7 +117,7 @@ final class ResultOrder {
     records = next;
     firstOfRecord = firstWrite;
     holdsNextRecord = false;
-    repeatsKey = null;
+    keys = null;
     if (!latest.isEmpty()) {
       latest.clear();
     }
@@ -123,16 +130,23 @@ final class ResultOrder {
 
   /** Returns the order that applies to a write of the current records. */
   WriteOrder orderOf(WriteOrder order) {
-    if (!order.equals(WriteOrder.UNKNOWN_KEY)) {
+    if (order.kind() != WriteOrder.Kind.KEY) {
       return order;
     }
-    if (repeatsKey == null) {
-      Set<Object> keys = new HashSet<>();
-      repeatsKey =
-          records.size() > 1
-              && !records.stream().map(LogRecord::key).filter(Objects::nonNull).allMatch(keys::add);
+    Object key = order.name() instanceof String text ? UTF_8.encode(text) : order.name();
+    if (records.size() > 1 && !batchKeys().contains(key) && repeatsKey) {
+      return WriteOrder.UNKNOWN_KEY;
     }
-    return repeatsKey ? order : WriteOrder.NONE;
+    return key == null ? WriteOrder.NONE : order;
+  }
+
+  private Set<Object> batchKeys() {
+    if (keys == null) {
+      List<ByteBuffer> all = records.stream().map(LogRecord::key).filter(Objects::nonNull).toList();
+      keys = new HashSet<>(all);
+      repeatsKey = keys.size() < all.size();
+    }
+    return keys;
   }
 
   /** Adds a write of the current records. Returns the writes that it must wait for, or null. */

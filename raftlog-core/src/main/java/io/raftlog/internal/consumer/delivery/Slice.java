@@ -142,6 +142,9 @@ public final class Slice {
   /** The offset of the record whose latest failed attempt was made by a previous owner, or -1. */
   volatile long inheritedFailureOffset = -1;
 
+  /** The last offset of the latest call that has ended with withheld writes, or -1. */
+  volatile long withheldOffset = -1;
+
   /** The pending writes of an earlier delivery that the next record waits for, or null. */
   @Nullable HandlerWrites awaitedWrites;
 

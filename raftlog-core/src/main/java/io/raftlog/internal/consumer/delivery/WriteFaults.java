@@ -26,8 +26,16 @@ import org.jspecify.annotations.Nullable;
  * @param hasLostProducer whether a producer has stopped because another writer uses its id
  */
 record WriteFaults(Duration delay, boolean hasLostProducer) {
+  /** Whether a write that no producer has made would fail again, because of its own content. */
+  static boolean isFaultOfRecord(Throwable failure) {
+    return new WriteFaults(Duration.ZERO, false).ofWrite("", failure) == null;
+  }
+
   /** Returns the wait after a write has failed, or null if the record is at fault. */
   @Nullable RetryLaterException ofWrite(String logId, Throwable failure) {
+    if (failure instanceof RetryLaterException later) {
+      return later;
+    }
     String what = "the handler's write to log %s has failed".formatted(logId);
     Throwable own = findOwn(failure);
     if (own != null) {
