@@ -149,7 +149,10 @@ class HandlerWritesContractTest {
                 batch.stream()
                     .map(order -> request(INVOICES, order))
                     .toList()
-                    .forEach(write -> catchThrowable(write::join)));
+                    .forEach(
+                        write -> {
+                          var unused = catchThrowable(write::join);
+                        }));
 
     pipeline.awaitCommitted();
     assertThat(pipeline.texts(INVOICES)).containsExactly("other", "0", "2", "3");

@@ -72,7 +72,7 @@ class TableTest {
             "count",
             order -> {
               Table.Entry count = client.get("count").join();
-              client.put("count", count.isPresent() ? count.text() + "|" : "|");
+              var unused = client.put("count", count.isPresent() ? count.text() + "|" : "|");
             });
     cluster.await(() -> feed.status().problem().contains("the table is full"));
     member.setMaxBytes(1 << 20).join();

@@ -331,7 +331,9 @@ final class Delivery {
    * Returns for how long a call has been running, without the time in which writes were pending.
    */
   long ownNanos(Running current, long nowNanos) {
-    return nowNanos - current.sinceNanos - (writes.waitedNanos() - current.waitedNanos);
+    long waitedNanos = writes.waitedNanos() - current.waitedNanos;
+    // The wait has its own readings of the clock, so it can exceed the call's duration.
+    return Math.max(0, nowNanos - current.sinceNanos - waitedNanos);
   }
 
   /** Stops waiting for writes once the slice has been retired for long enough. */
