@@ -32,6 +32,10 @@ module io.raftlog.core {
   exports io.raftlog.internal.shared.deadletters to
       io.raftlog.admin,
       io.raftlog.jdbc;
+  exports io.raftlog.internal.shared.subscriptions to
+      io.raftlog.admin,
+      io.raftlog.jdbc,
+      io.raftlog.spring;
   exports io.raftlog.internal.shared.writes to
       io.raftlog.jdbc,
       io.raftlog.spring,

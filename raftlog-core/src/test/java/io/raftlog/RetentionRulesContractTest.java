@@ -165,6 +165,19 @@ class RetentionRulesContractTest {
   }
 
   @Test
+  void shouldNotTakeTheGroupOfAnOutboxForAQueuesReader() {
+    RaftLog log = restart("n1", Retention.NEEDED);
+    append(log);
+
+    get(get(log.subscription("outbox/shop")).commit(1));
+    letRetentionRun("n1");
+    get(log.removeSubscription("outbox/shop"));
+    letRetentionRun("n1");
+
+    assertThat(log.status().startOffset()).isZero();
+  }
+
+  @Test
   void shouldReleaseOnlyTheRecordsBeforeTheRemovalOfTheLastGroup() {
     RaftLog log = restart("n1", Retention.NEEDED);
     get(log.subscription("workers")).close();

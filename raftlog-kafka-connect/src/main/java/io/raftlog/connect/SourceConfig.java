@@ -2,6 +2,7 @@ package io.raftlog.connect;
 
 import io.raftlog.RaftLogClient;
 import io.raftlog.internal.shared.CredentialFiles;
+import io.raftlog.internal.shared.subscriptions.SubscriptionKind;
 import io.raftlog.netty.NettyClients;
 import io.raftlog.netty.NettyDialer;
 import java.io.IOException;
@@ -130,7 +131,7 @@ final class SourceConfig extends AbstractConfig {
   }
 
   String subscription() {
-    return "connect/" + connectorName();
+    return SubscriptionKind.CONNECTOR.prefix() + connectorName();
   }
 
   String token() {

@@ -14,11 +14,6 @@ let history = new Map();
 /** @param {Group} group */
 const idOf = (group) => `${group.log}/${group.name}`;
 
-/** @param {Group} group */
-export function isOutbox(group) {
-  return group.name.startsWith("outbox/");
-}
-
 /**
  * Returns an outbox's waiting rows, if one of its instances reports them.
  * @param {Group} group
@@ -39,7 +34,7 @@ export function lagOf(group) {
 /** @param {Group} group */
 export function lagText(group) {
   if (outboxOf(group)) return plural(lagOf(group), "row");
-  return isOutbox(group) ? "unknown" : count(lagOf(group));
+  return group.outbox ? "unknown" : count(lagOf(group));
 }
 
 /**
@@ -48,7 +43,7 @@ export function lagText(group) {
  */
 export function millisBehind(group) {
   if (group.waitingKeys) return group.waitingKeys.aheadLagMillis;
-  return isOutbox(group) ? outboxOf(group)?.oldestMillis : group.lagMillis;
+  return group.outbox ? outboxOf(group)?.oldestMillis : group.lagMillis;
 }
 
 /** @param {bigint[]} lags */

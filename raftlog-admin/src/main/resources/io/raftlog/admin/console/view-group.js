@@ -3,7 +3,7 @@
 import { pauseOrResumeButton, skipButton, skipTrimmedButton } from "./changes.js";
 import { groupFindings, hasFinding } from "./findings.js";
 import { count, dateTimeInSeconds, duration } from "./format.js";
-import { isOutbox, lagBar, lagOf, lagPlot, lagText, maxLag, millisBehind } from "./lag.js";
+import { lagBar, lagOf, lagPlot, lagText, maxLag, millisBehind } from "./lag.js";
 import { logLink, offsetLink, traceLink } from "./links.js";
 import { html } from "./lit-html.js";
 import { sortableTable, table } from "./table.js";
@@ -39,7 +39,7 @@ export function groupView({ log = "", name = "" }) {
       problemsCard(group, hasLost ? logStart : 0n),
       otherFailuresCard(group, logStart),
       html`<div class="columns">
-        ${isOutbox(group) ? "" : card("Lag by slice", slicesTable(group))}
+        ${group.outbox ? "" : card("Lag by slice", slicesTable(group))}
         ${card("Lag over time", lagPlot(group), html`<span class="muted">While this page is open</span>`)}
       </div>`,
       card("Consumers", consumersTable(group.consumers)),

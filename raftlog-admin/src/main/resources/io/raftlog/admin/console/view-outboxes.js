@@ -1,7 +1,7 @@
 /** @file The outboxes of raftlog-jdbc, with the figures that their instances report. */
 /** @import { View } from "./types.js" */
 import { count, duration } from "./format.js";
-import { isOutbox, outboxOf } from "./lag.js";
+import { outboxOf } from "./lag.js";
 import { groupLink, logLink } from "./links.js";
 import { PagedCard } from "./table.js";
 import { groupState, stateOf } from "./view-groups.js";
@@ -11,7 +11,7 @@ import { badge, heading } from "./widgets.js";
 export function outboxesView() {
   const list = new PagedCard("Outboxes", "No log has an outbox.");
   return (overview) => {
-    const rows = overview.groups.filter(isOutbox).map((group) => {
+    const rows = overview.groups.filter((group) => group.outbox).map((group) => {
       const relay = group.consumers.find((consumer) => consumer.slices.length > 0);
       return { ...group, relay: relay?.node, outbox: outboxOf(group) };
     });

@@ -9,7 +9,7 @@ import io.raftlog.internal.replica.log.ImportState;
 import io.raftlog.internal.replica.log.ReplicatedTables;
 import io.raftlog.internal.replica.log.ShiftedStorage;
 import io.raftlog.internal.replica.tables.PositionTable;
-import io.raftlog.internal.shared.deadletters.DeadLetterSource;
+import io.raftlog.internal.shared.subscriptions.SubscriptionKind;
 import io.raftlog.internal.support.WriteWaiter;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
@@ -167,8 +167,6 @@ public final class ClusterRestore {
    */
   private static void dropDeadLetterHolds(ReplicatedTables tables) {
     PositionTable positions = tables.positions();
-    positions.ids().stream()
-        .filter(id -> DeadLetterSource.Name.WRITER.matches(id.toString()))
-        .forEach(positions::drop);
+    positions.groups(SubscriptionKind.HOLD::equals).slices().forEach(positions::drop);
   }
 }

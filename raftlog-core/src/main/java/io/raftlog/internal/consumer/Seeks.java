@@ -141,7 +141,7 @@ public final class Seeks {
                         .formatted(
                             Printable.of(group),
                             offset,
-                            log.positions().groupPositions().get(group.toString())));
+                            log.positions().groups().positions().get(group.toString())));
               }
               return seek(group, Mode.SKIP, 0, offset);
             });
@@ -277,7 +277,7 @@ public final class Seeks {
 
   /** The lowest committed offset of a group, or {@code Long.MAX_VALUE} if it does not exist. */
   long lowestPosition(SubscriptionId group) {
-    return log.positions().groupPositions().getOrDefault(group.toString(), Long.MAX_VALUE);
+    return log.positions().groups().positions().getOrDefault(group.toString(), Long.MAX_VALUE);
   }
 
   private CompletableFuture<List<SubscriptionId>> existing(SubscriptionId group, Mode change) {
@@ -323,8 +323,7 @@ public final class Seeks {
 
   /** Returns a number that changes with each seek on a log. */
   static long lastSeek(LogPort log) {
-    Subscribed last = log.positions().get(SubscriptionId.SEEKS);
-    return last == null ? 0 : last.generation();
+    return log.positions().logMarks().lastSeekIndex();
   }
 
   private CompletableFuture<Boolean> trySeek(

@@ -2,7 +2,6 @@ package io.raftlog.internal.deadletters;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.raftlog.DeadLetter;
 import io.raftlog.Feed;
 import io.raftlog.GroupStatus;
 import io.raftlog.LogRecord;
@@ -14,7 +13,7 @@ import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.shared.Backlog.KeyAges;
-import io.raftlog.internal.shared.deadletters.DeadLetterSource.Name;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import io.raftlog.internal.support.Futures;
 import java.time.Duration;
 import java.util.Collections;
@@ -124,7 +123,7 @@ public final class BacklogScanner {
                 times ->
                     new Result(
                         times,
-                        index.pending(log.startOffset(), log.positions().groupPositions()),
+                        index.pending(log.startOffset(), log.positions().groups().positions()),
                         endOffset))
             .whenComplete(
                 (measured, thrown) -> {
@@ -153,8 +152,8 @@ public final class BacklogScanner {
     return producers()
         .thenApplyAsync(
             ids ->
-                owners.table().hasDeadLetters()
-                    || ids.stream().map(Object::toString).anyMatch(Name.WRITER::matches),
+                owners.table().logMarks().hasDeadLetters()
+                    || ids.stream().map(Object::toString).anyMatch(DeadLetterSource::isWriter),
             executor)
         .thenCompose(found -> found ? completedFuture(true) : isDeadLetter(log.startOffset()))
         .thenCompose(found -> found ? completedFuture(true) : isDeadLetter(end - 1))
@@ -182,7 +181,9 @@ public final class BacklogScanner {
     return read(offset, 1)
         .thenApply(
             page ->
-                page.records().stream().map(LogRecord::producerId).anyMatch(Name.WRITER::matches));
+                page.records().stream()
+                    .map(LogRecord::producerId)
+                    .anyMatch(DeadLetterSource::isWriter));
   }
 
   private CompletableFuture<Void> indexUpTo(long end, Executor executor) {
@@ -200,10 +201,10 @@ public final class BacklogScanner {
   }
 
   private CompletableFuture<Ages> measureAges() {
-    Map<String, Long> offsets = new HashMap<>(log.positions().groupPositions());
-    offsets.keySet().removeIf(DeadLetter::isReplayBookmark);
+    Map<String, Long> offsets =
+        log.positions().groups(kind -> !kind.isInternal() && !kind.isReplayProgress()).positions();
     Map<String, GroupStatus.WaitingKeys> waiting = new HashMap<>();
-    if (!log.positions().groupsWithKeys().isEmpty()) {
+    if (!log.positions().groups().withKeys().isEmpty()) {
       api.groups()
           .forEach(group -> group.waitingKeys().ifPresent(keys -> waiting.put(group.name(), keys)));
     }

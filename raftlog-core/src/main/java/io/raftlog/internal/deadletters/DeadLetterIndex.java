@@ -1,9 +1,9 @@
 package io.raftlog.internal.deadletters;
 
-import static io.raftlog.internal.shared.deadletters.DeadLetterSource.Name.MARK;
-
 import io.raftlog.LogRecord;
 import io.raftlog.internal.shared.deadletters.DeadLetterSource;
+import io.raftlog.internal.shared.subscriptions.SubscriptionKind;
+import io.raftlog.internal.shared.subscriptions.SubscriptionName;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
@@ -73,10 +73,14 @@ final class DeadLetterIndex {
    */
   Map<String, Map<String, Long>> pending(long startOffset, Map<String, Long> subscriptions) {
     Map<DeadLetterSource, Long> marked = new HashMap<>();
-    for (String name : subscriptions.keySet()) {
-      MARK.parse(name)
-          .filter(source -> MARK.offsetIn(name) >= pendingFrom(source, startOffset, subscriptions))
-          .ifPresent(source -> marked.merge(source, 1L, Long::sum));
+    for (String subscription : subscriptions.keySet()) {
+      SubscriptionName name = SubscriptionName.parse(subscription);
+      if (name.kind() == SubscriptionKind.REPLAYED) {
+        DeadLetterSource source = DeadLetterSource.in(name);
+        if (name.offset() >= pendingFrom(source, startOffset, subscriptions)) {
+          marked.merge(source, 1L, Long::sum);
+        }
+      }
     }
     Map<String, Map<String, Long>> counts = new HashMap<>();
     sources.values().forEach(blocks -> blocks.headMap(blockOf(startOffset)).clear());

@@ -1,10 +1,7 @@
 package io.raftlog.internal.deadletters;
 
-import static io.raftlog.internal.shared.deadletters.DeadLetterSource.Name.MARK;
-import static io.raftlog.internal.shared.deadletters.DeadLetterSource.Name.WRITER;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.raftlog.DeadLetter;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.tables.PositionTable;
@@ -13,6 +10,8 @@ import io.raftlog.internal.replica.trim.RetentionRules;
 import io.raftlog.internal.replica.trim.TrimGuard;
 import io.raftlog.internal.replica.trim.TrimGuard.Trim;
 import io.raftlog.internal.shared.deadletters.DeadLetterSource;
+import io.raftlog.internal.shared.subscriptions.SubscriptionKind;
+import io.raftlog.internal.shared.subscriptions.SubscriptionName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,6 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Protects pending dead letters. Before every trim, the leader sets each group's replay bookmark to
@@ -91,12 +91,11 @@ public record PendingDeadLetters(
   @Override
   public CompletableFuture<TrimGuard.Result> start(Trim trim) {
     PositionTable positions = trim.positions();
-    if (positions.hasMachine()
+    if (positions.logMarks().hasMachine()
         || (!isDue(trim) && !mayHaveDeletedSource(positions))
         || (expires(trim)
             && trim.wantedOffset() <= trim.expiredOffset()
-            && positions.groupPositions().keySet().stream()
-                .noneMatch(DeadLetter::isReplayBookmark))) {
+            && positions.groups(SubscriptionKind::isReplayProgress).isEmpty())) {
       return completedFuture(any -> TrimGuard.Limits.NONE);
     }
     return backlog
@@ -111,18 +110,17 @@ public record PendingDeadLetters(
   }
 
   private boolean mayHaveDeletedSource(PositionTable positions) {
-    return positions.ids().stream()
-        .map(Object::toString)
-        .filter(DeadLetter::isReplayBookmark)
-        .flatMap(name -> DeadLetterSource.ofProgress(name).stream())
-        .anyMatch(source -> !isOpen.test(source.log()));
+    return positions.groups(SubscriptionKind::isReplayProgress).slices().stream()
+        .anyMatch(id -> !isOpen.test(id.parsed().sourceLog()));
   }
 
   @Override
   public boolean isEssential(Trim trim) {
     return backlog.isDeadLetterLog()
-        || trim.positions().hasDeadLetters()
-        || trim.tables().producers().ids().stream().map(Object::toString).anyMatch(WRITER::matches);
+        || trim.positions().logMarks().hasDeadLetters()
+        || trim.tables().producers().ids().stream()
+            .map(Object::toString)
+            .anyMatch(DeadLetterSource::isWriter);
   }
 
   /**
@@ -132,22 +130,18 @@ public record PendingDeadLetters(
   private static boolean expires(Trim trim) {
     return trim.rules().retentions().stream()
             .noneMatch(each -> RetentionRules.isAgeless(each) || RetentionRules.isQueue(each))
-        && trim.positions().groupPositions().keySet().stream()
-            .anyMatch(name -> !DeadLetter.isReplayBookmark(name) && !WRITER.matches(name));
+        && trim.positions().hasReader();
   }
 
-  /** Returns each source with the names of the subscriptions that store its replay progress. */
-  private Map<DeadLetterSource, List<String>> sources(PositionTable positions) {
-    Map<DeadLetterSource, List<String>> sources =
+  /** Returns each source with the subscriptions that store its replay progress. */
+  private Map<DeadLetterSource, List<SubscriptionId>> sources(PositionTable positions) {
+    Map<DeadLetterSource, List<SubscriptionId>> sources =
         new TreeMap<>(Comparator.comparing(DeadLetterSource::toString));
     // A log without records cannot be recognized as a dead-letter log, but may have bookmarks.
     if (backlog.isDeadLetterLog() || backlog.isEmpty()) {
       backlog.index().sources().forEach(source -> sources.put(source, new ArrayList<>()));
-      for (SubscriptionId id : positions.ids()) {
-        String name = id.toString();
-        DeadLetterSource.ofProgress(name)
-            .ifPresent(
-                source -> sources.computeIfAbsent(source, key -> new ArrayList<>()).add(name));
+      for (SubscriptionId id : positions.groups(SubscriptionKind::isReplayProgress).slices()) {
+        sources.computeIfAbsent(DeadLetterSource.in(id.parsed()), key -> new ArrayList<>()).add(id);
       }
     }
     return sources;
@@ -171,7 +165,7 @@ public record PendingDeadLetters(
       Policy policy = policyOf(trim, each.getKey(), each.getValue(), deletedLogs);
       if (policy == Policy.SOURCE_DELETED
           && backlog.index().firstFrom(each.getKey(), trim.startOffset()) >= end) {
-        each.getValue().forEach(name -> remove(trim, name));
+        each.getValue().forEach(id -> remove(trim, id));
       } else if (isDue(trim)) {
         needed = Math.min(needed, settle(trim, end, each.getKey(), each.getValue(), policy));
       }
@@ -180,11 +174,11 @@ public record PendingDeadLetters(
   }
 
   private static Policy policyOf(
-      Trim trim, DeadLetterSource source, List<String> progress, Set<String> deletedLogs) {
+      Trim trim, DeadLetterSource source, List<SubscriptionId> progress, Set<String> deletedLogs) {
     if (deletedLogs.contains(source.log())) {
       return Policy.SOURCE_DELETED;
     }
-    if (progress.stream().anyMatch(source::isUnfinishedChange)) {
+    if (progress.stream().map(SubscriptionId::parsed).anyMatch(source::isUnfinishedChange)) {
       return Policy.REPLAYING;
     }
     return expires(trim) ? Policy.EXPIRING : Policy.PROTECTED;
@@ -196,7 +190,7 @@ public record PendingDeadLetters(
    * @param end the offset up to which the log has been indexed
    */
   private long settle(
-      Trim trim, long end, DeadLetterSource source, List<String> progress, Policy policy) {
+      Trim trim, long end, DeadLetterSource source, List<SubscriptionId> progress, Policy policy) {
     SubscriptionId id = SubscriptionId.of(source.bookmark());
     Subscribed bookmark = trim.positions().get(id);
     long from = Math.max(trim.startOffset(), trim.positions().positionOf(id));
@@ -220,9 +214,14 @@ public record PendingDeadLetters(
     return first;
   }
 
-  private long firstPending(DeadLetterSource source, long from, List<String> progress) {
+  private long firstPending(DeadLetterSource source, long from, List<SubscriptionId> progress) {
+    Set<Long> replayed =
+        progress.stream()
+            .filter(id -> id.kind() == SubscriptionKind.REPLAYED)
+            .map(id -> id.parsed().offset())
+            .collect(Collectors.toSet());
     long offset = backlog.index().firstFrom(source, from);
-    while (progress.contains(MARK.at(source, offset))) {
+    while (replayed.contains(offset)) {
       offset = backlog.index().firstFrom(source, offset + 1);
     }
     return offset;
@@ -244,16 +243,18 @@ public record PendingDeadLetters(
    * hold back the retention.
    */
   private static void removePassed(
-      Trim trim, DeadLetterSource source, List<String> progress, long bookmark) {
-    for (String name : progress) {
-      if (MARK.matches(name) ? MARK.offsetIn(name) < bookmark : source.isUnfinishedChange(name)) {
-        remove(trim, name);
+      Trim trim, DeadLetterSource source, List<SubscriptionId> progress, long bookmark) {
+    for (SubscriptionId id : progress) {
+      SubscriptionName name = id.parsed();
+      if (name.kind() == SubscriptionKind.REPLAYED
+          ? name.offset() < bookmark
+          : source.isUnfinishedChange(name)) {
+        remove(trim, id);
       }
     }
   }
 
-  private static void remove(Trim trim, String name) {
-    SubscriptionId id = SubscriptionId.of(name);
+  private static void remove(Trim trim, SubscriptionId id) {
     long generation = Objects.requireNonNull(trim.positions().get(id)).generation();
     trim.changes().accept(new ControlRun.Removal(id, generation));
   }

@@ -8,7 +8,6 @@ import io.raftlog.internal.format.entry.RunCursor;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.log.Checkpoint;
 import io.raftlog.internal.replica.log.LogEntry;
-import io.raftlog.internal.replica.tables.Subscribed;
 import io.raftlog.internal.replica.trim.HeldLog;
 import io.raftlog.internal.shared.deadletters.SkippedRecords;
 import io.raftlog.internal.shared.deadletters.SkippedRecords.Skip;
@@ -101,8 +100,7 @@ public final class SeekHistory {
   }
 
   private static long newestSeekIndex(Checkpoint now) {
-    Subscribed newest = now.tables().positions().get(SubscriptionId.SEEKS);
-    return newest == null ? 0 : newest.generation();
+    return now.tables().positions().logMarks().lastSeekIndex();
   }
 
   private static SkippedRecords skips(Checkpoint now, LogExport.Entries entries)

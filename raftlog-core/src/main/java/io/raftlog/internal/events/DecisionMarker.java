@@ -64,7 +64,7 @@ public final class DecisionMarker implements TrimGuard.Check {
         && trim.startOffset() == 0
         && trim.wantedOffset() > 0
         && trim.rules().canTrim()
-        && !trim.positions().hasMachine();
+        && !trim.positions().logMarks().hasMachine();
   }
 
   private CompletableFuture<Boolean> findDecision(long end) {

@@ -44,8 +44,7 @@ public final class GroupKeys implements KeyStates {
     found.sort(Comparator.comparingInt(GroupMarks.Progress::index));
     slices = List.copyOf(found);
     earlierSlices = table.marks().progressOf(group);
-    Subscribed seek = table.get(SubscriptionId.SEEKS);
-    lastSeek = seek == null ? 0 : seek.generation();
+    lastSeek = table.logMarks().lastSeekIndex();
   }
 
   /** Returns the summary, or empty if no key waits. {@code lagOf} gives the lag of an offset. */

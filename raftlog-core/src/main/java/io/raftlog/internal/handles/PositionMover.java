@@ -59,7 +59,7 @@ final class PositionMover {
    * any internal records at those offsets, which then no longer count as lag.
    */
   void readPositions() {
-    if (!log.positions().hasMachine()) {
+    if (!log.positions().logMarks().hasMachine()) {
       return;
     }
     for (SubscriptionId id : log.positions().ids()) {
@@ -88,7 +88,7 @@ final class PositionMover {
    * committed offset or the log's end may have reached such records.
    */
   void moveSoon() {
-    if (!owners.isEmpty() && log.positions().hasMachine() && log.status().isAlive()) {
+    if (!owners.isEmpty() && log.positions().logMarks().hasMachine() && log.status().isAlive()) {
       debouncer.accept(this, () -> owners.forEach(this::move));
     }
   }

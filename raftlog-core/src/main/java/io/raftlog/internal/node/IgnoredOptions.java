@@ -136,7 +136,9 @@ final class IgnoredOptions {
   }
 
   private String remedy(LogOption option) {
-    if (option == LogOption.RETENTION && log.startOffset() == 0 && log.positions().hasDecisions()) {
+    if (option == LogOption.RETENTION
+        && log.startOffset() == 0
+        && log.positions().logMarks().hasDecisions()) {
       return "The log stores a decider's events, which no retention deletes. Remove the option";
     }
     if (option == LogOption.RETENTION) {

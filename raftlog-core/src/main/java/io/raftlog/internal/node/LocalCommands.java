@@ -62,7 +62,7 @@ record LocalCommands(LocalLog log, LagTolerance lag) implements Commands, Host.M
   @Override
   public boolean isStalled() {
     if (log.machine().isEmpty()) {
-      return log.replica.positions().hasMachine();
+      return log.replica.positions().logMarks().hasMachine();
     }
     return !log.isMachineReady() && !(log.isMachineAdvancing() && lag.toleratesLag());
   }

@@ -127,7 +127,7 @@ public final class LocalLog {
    * takes, because one unchecked record can stop the state machine on every other member.
    */
   boolean awaitsCodec() {
-    return !isCodecKnown && replica.positions().hasMachine();
+    return !isCodecKnown && replica.positions().logMarks().hasMachine();
   }
 
   /** Records that a client's append was rejected because of {@link #awaitsCodec}. */
@@ -146,7 +146,7 @@ public final class LocalLog {
    * without marking the log checks nothing, because it was probably started on the wrong log.
    */
   private void checkCommand(Codec<?> commands, byte[] payload) {
-    if (replica.positions().hasMachine()
+    if (replica.positions().logMarks().hasMachine()
         || machine().filter(each -> !each.isStopped()).isPresent()) {
       CodecCalls.decode(
           commands,
@@ -180,7 +180,7 @@ public final class LocalLog {
 
   /** Whether the cluster has removed a state machine that ran here since the log was opened. */
   boolean isMachineRemoved() {
-    return hadMachine && !replica.positions().hasMachine();
+    return hadMachine && !replica.positions().logMarks().hasMachine();
   }
 
   boolean isMachineReady() {

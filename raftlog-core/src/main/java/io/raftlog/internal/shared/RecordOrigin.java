@@ -30,8 +30,7 @@ public record RecordOrigin(@Nullable String log, long offset) {
       String log = DeadLetter.header(record, DeadLetter.REPLAY_LOG).orElse(null);
       return stated(record).or(() -> inHeader(record, DeadLetter.REPLAY_OFFSET, log));
     }
-    return DeadLetterSource.Name.WRITER
-        .parse(record.producerId())
+    return DeadLetterSource.ofWriter(record.producerId())
         .flatMap(
             source ->
                 stated(record)

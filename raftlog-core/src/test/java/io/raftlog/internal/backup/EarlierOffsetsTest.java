@@ -45,7 +45,7 @@ class EarlierOffsetsTest {
         new ControlRun.Claim(SubscriptionId.SNAPSHOT, 0, 7, 0),
         new ControlRun.Position(SubscriptionId.SNAPSHOT, 2, 50));
 
-    assertThat(tables.positions().trimLimit()).isEqualTo(50);
+    assertThat(tables.positions().logMarks().trimLimit()).isEqualTo(50);
   }
 
   @Test
@@ -146,7 +146,7 @@ class EarlierOffsetsTest {
 
     rewindAfter(new ControlRun.Position(SubscriptionId.SNAPSHOT, 1, 50));
 
-    assertThat(tables.positions().trimLimit()).isEqualTo(50);
+    assertThat(tables.positions().logMarks().trimLimit()).isEqualTo(50);
   }
 
   @Test

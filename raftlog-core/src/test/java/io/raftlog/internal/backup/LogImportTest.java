@@ -136,7 +136,8 @@ class LogImportTest {
 
     ClusterBackup.restore(target, "shop", "n1", backUp("backup"));
 
-    assertThat(Checkpoint.decode(state(target).checkpoint()).tables().positions().groupPositions())
+    assertThat(
+            Checkpoint.decode(state(target).checkpoint()).tables().positions().groups().positions())
         .isEqualTo(Map.of("billing", 1L));
   }
 

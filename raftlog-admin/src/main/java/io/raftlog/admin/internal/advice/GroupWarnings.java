@@ -6,10 +6,9 @@ import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.protocol.Finding;
 import io.raftlog.admin.internal.protocol.GroupsView;
 import io.raftlog.admin.internal.protocol.NodeView;
-import io.raftlog.admin.internal.protocol.ReservedNames;
 import io.raftlog.admin.internal.protocol.Words;
 import io.raftlog.internal.shared.SuggestedCommand;
-import io.raftlog.internal.shared.deadletters.DeadLetterSource.Name;
+import io.raftlog.internal.shared.subscriptions.SubscriptionKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,7 +52,7 @@ final class GroupWarnings {
     warnings.addAll(Trims.deadLetterLosses(nodes));
     for (GroupsView.Group group : view.groups()) {
       List<NodeView.Log> replicas = logs.get(group.log());
-      if (replicas != null && !Name.WRITER.matches(group.name())) {
+      if (replicas != null && SubscriptionKind.of(group.name()) != SubscriptionKind.HOLD) {
         idleWarning(group, replicas)
             .map(text -> Finding.ofGroup(group.log(), group.name(), text))
             .map(
@@ -113,7 +112,7 @@ final class GroupWarnings {
     List<Finding> warnings = new ArrayList<>();
     for (GroupsView.Group group : view.groups()) {
       NodeView.Log log = logs.get(group.log());
-      if (log != null && ReservedNames.processesRecords(group.name())) {
+      if (log != null && SubscriptionKind.of(group.name()).isReader()) {
         boolean isExplained = explained.contains(List.of(group.log(), group.name()));
         Trims.warning(group, log)
             .or(() -> isExplained ? Optional.empty() : slowWarning(group, log))
@@ -149,7 +148,7 @@ final class GroupWarnings {
             .filter(
                 group ->
                     group.log().equals(letters.deadLetterLog())
-                        && ReservedNames.processesRecords(group.name()))
+                        && SubscriptionKind.of(group.name()).isReader())
             .toList();
     String discard = command("discard --before " + letters.endOffset(), letters);
     String remedy;
@@ -251,11 +250,11 @@ final class GroupWarnings {
     String subject = "group %s of log %s".formatted(group.name(), group.log());
     if (group.paused()) {
       return Optional.of(
-          ReservedNames.isOutbox(group.name())
+          SubscriptionKind.of(group.name()) == SubscriptionKind.OUTBOX
               ? pausedOutbox(subject, group, replicas)
               : "%s is paused, and lags by %s".formatted(subject, Words.count(lag, "record")));
     }
-    if (ReservedNames.isConnector(group.name())) {
+    if (SubscriptionKind.of(group.name()) == SubscriptionKind.CONNECTOR) {
       // A Kafka connector is not listed as a consumer, and always lags until Connect has stored its
       // offsets. So warn only if the lag is older than CONNECTOR_LAG.
       return Optional.ofNullable(group.lagMillis())
@@ -273,7 +272,7 @@ final class GroupWarnings {
                     each.name().equals(group.name())
                         && each.state() != ConsumerStatus.State.STOPPED);
     String format =
-        ReservedNames.isOutbox(group.name())
+        SubscriptionKind.of(group.name()) == SubscriptionKind.OUTBOX
             ? "%s lags by %s and has no consumer, so it holds back retention. Start the outbox's application. If the outbox was renamed and has no rows left, remove the group with `raftlog subscriptions remove`"
             : "%s lags by %s and has no consumer. Start its application, unless that reads with subscription(), which is not listed as a consumer";
     return hasConsumer || lag == 0

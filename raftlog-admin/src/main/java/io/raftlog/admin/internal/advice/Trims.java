@@ -4,11 +4,10 @@ import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.protocol.Finding;
 import io.raftlog.admin.internal.protocol.GroupsView;
 import io.raftlog.admin.internal.protocol.NodeView;
-import io.raftlog.admin.internal.protocol.ReservedNames;
 import io.raftlog.admin.internal.protocol.Words;
 import io.raftlog.internal.shared.SuggestedCommand;
 import io.raftlog.internal.shared.deadletters.DeadLetterSource;
-import io.raftlog.internal.shared.deadletters.DeadLetterSource.Name;
+import io.raftlog.internal.shared.subscriptions.SubscriptionKind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -47,7 +46,7 @@ final class Trims {
     List<Finding> losses = new ArrayList<>();
     for (NodeView.Log log : newestReplicas(nodes).values()) {
       for (SubscriptionStatus group : log.subscriptions()) {
-        if (group.position() < log.startOffset() && ReservedNames.processesRecords(group.name())) {
+        if (group.position() < log.startOffset() && SubscriptionKind.of(group.name()).isReader()) {
           losses.add(loss(log, group));
         }
       }
@@ -79,7 +78,8 @@ final class Trims {
     List<Finding> losses = new ArrayList<>();
     for (NodeView.Log log : newestReplicas(nodes).values()) {
       for (SubscriptionStatus bookmark : log.subscriptions()) {
-        DeadLetterSource owner = Name.BOOKMARK.parse(bookmark.name()).orElse(null);
+        DeadLetterSource owner =
+            DeadLetterSource.in(SubscriptionKind.BOOKMARK, bookmark.name()).orElse(null);
         if (bookmark.position() < log.startOffset() && owner != null) {
           losses.add(
               Finding.of(

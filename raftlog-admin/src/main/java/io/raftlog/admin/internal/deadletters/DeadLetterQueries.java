@@ -21,6 +21,7 @@ import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.internal.shared.deadletters.DeadLetterFrame;
 import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import io.raftlog.internal.shared.deadletters.Redeliveries;
+import io.raftlog.internal.shared.subscriptions.SubscriptionName;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -313,6 +314,7 @@ public final class DeadLetterQueries {
   private boolean hasUnfinishedChange() {
     return deadLetterLog.subscriptions().stream()
         .map(SubscriptionStatus::name)
+        .map(SubscriptionName::parse)
         .anyMatch(source::isUnfinishedChange);
   }
 

@@ -7,7 +7,8 @@ import io.raftlog.Subscription;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.node.AdminCall;
 import io.raftlog.internal.shared.deadletters.DeadLetterSource;
-import io.raftlog.internal.shared.deadletters.DeadLetterSource.Name;
+import io.raftlog.internal.shared.subscriptions.SubscriptionKind;
+import io.raftlog.internal.shared.subscriptions.SubscriptionName;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -58,18 +59,18 @@ final class SingleReplays {
 
   /** The offsets whose replay or discard is complete. */
   Set<Long> done() {
-    return offsets(Name.MARK);
+    return offsets(SubscriptionKind.REPLAYED);
   }
 
   /** Whether the replay or discard of a record before an offset is running or was interrupted. */
   boolean hasReservationBefore(long until) {
-    return offsets(Name.RESERVATION).stream().anyMatch(offset -> offset < until);
+    return offsets(SubscriptionKind.RESERVATION).stream().anyMatch(offset -> offset < until);
   }
 
   /** Whether the dead-letter log has no capacity for another mark. */
   boolean isFull() {
     return deadLetterLog.subscriptions().stream()
-            .filter(each -> Name.MARK.matches(each.name()))
+            .filter(each -> SubscriptionKind.of(each.name()) == SubscriptionKind.REPLAYED)
             .count()
         >= MAX_MARKS;
   }
@@ -85,12 +86,12 @@ final class SingleReplays {
 
   /** Begins the replay of one record by claiming its reservation (step 1). */
   Subscription begin(long offset) throws IOException {
-    return claim(Name.RESERVATION, offset);
+    return claim(SubscriptionKind.RESERVATION, offset);
   }
 
   /** Marks a record as replayed or discarded, and removes its reservation (step 5). */
   void finish(long offset, Subscription reservation) throws IOException {
-    claim(Name.MARK, offset).close();
+    claim(SubscriptionKind.REPLAYED, offset).close();
     request.awaitChange(reservation.remove());
   }
 
@@ -101,9 +102,9 @@ final class SingleReplays {
    */
   Set<Long> fence(long from, long to) throws IOException {
     Set<Long> reserved = new HashSet<>();
-    for (long offset : offsets(Name.RESERVATION)) {
+    for (long offset : offsets(SubscriptionKind.RESERVATION)) {
       if (offset >= from && offset < to) {
-        try (Subscription mark = claim(Name.RESERVATION, offset)) {
+        try (Subscription mark = claim(SubscriptionKind.RESERVATION, offset)) {
           if (mark.position() > offset) {
             reserved.add(offset);
           }
@@ -115,7 +116,7 @@ final class SingleReplays {
 
   /** Removes the marks that the bookmark has passed. */
   void removeBefore(long bookmark) throws IOException {
-    for (Name kind : List.of(Name.RESERVATION, Name.MARK)) {
+    for (SubscriptionKind kind : List.of(SubscriptionKind.RESERVATION, SubscriptionKind.REPLAYED)) {
       for (long offset : offsets(kind)) {
         if (offset < bookmark) {
           try (Subscription mark = claim(kind, offset)) {
@@ -126,17 +127,18 @@ final class SingleReplays {
     }
   }
 
-  private Subscription claim(Name kind, long offset) throws IOException {
+  private Subscription claim(SubscriptionKind kind, long offset) throws IOException {
     return request.awaitChange(
         deadLetterLog.subscription(
-            kind.at(source, offset), StartAt.offset(offset), SubscribeOptions.DEFAULT));
+            source.nameAt(kind, offset), StartAt.offset(offset), SubscribeOptions.DEFAULT));
   }
 
-  private Set<Long> offsets(Name kind) {
+  private Set<Long> offsets(SubscriptionKind kind) {
     return deadLetterLog.subscriptions().stream()
         .map(SubscriptionStatus::name)
-        .filter(name -> kind.parse(name).filter(source::equals).isPresent())
-        .map(kind::offsetIn)
+        .map(SubscriptionName::parse)
+        .filter(name -> name.kind() == kind && source.isProgress(name))
+        .map(SubscriptionName::offset)
         .collect(Collectors.toSet());
   }
 }

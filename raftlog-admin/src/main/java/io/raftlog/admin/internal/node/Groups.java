@@ -8,11 +8,11 @@ import io.raftlog.RaftLogNode;
 import io.raftlog.admin.internal.protocol.GroupsView;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.ProblemException;
-import io.raftlog.admin.internal.protocol.ReservedNames;
 import io.raftlog.internal.shared.Backlog;
 import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.NodeInternals;
 import io.raftlog.internal.shared.deadletters.Redeliveries;
+import io.raftlog.internal.shared.subscriptions.SubscriptionKind;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,13 +73,10 @@ public final class Groups {
     return results;
   }
 
-  /**
-   * Returns the groups of a log that {@linkplain ReservedNames#processesRecords process its
-   * records}.
-   */
+  /** Returns the groups of a log that {@linkplain SubscriptionKind#isReader handle its records}. */
   public static List<GroupStatus> processing(RaftLog log) {
     return log.groups().stream()
-        .filter(group -> ReservedNames.processesRecords(group.name()))
+        .filter(group -> SubscriptionKind.of(group.name()).isReader())
         .toList();
   }
 

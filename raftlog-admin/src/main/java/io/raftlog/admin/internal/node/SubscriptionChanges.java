@@ -10,7 +10,7 @@ import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.Protocol;
 import io.raftlog.internal.shared.RewindAdvice;
 import io.raftlog.internal.shared.deadletters.DeadLetterSource;
-import io.raftlog.internal.shared.deadletters.DeadLetterSource.Name;
+import io.raftlog.internal.shared.subscriptions.SubscriptionKind;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -139,7 +139,11 @@ public final class SubscriptionChanges {
                 deadLetterLog ->
                     deadLetterLog.subscriptions().stream()
                         .map(SubscriptionStatus::name)
-                        .filter(name -> Name.WRITER.parse(name).filter(isGone).isPresent())
+                        .filter(
+                            name ->
+                                DeadLetterSource.in(SubscriptionKind.HOLD, name)
+                                    .filter(isGone)
+                                    .isPresent())
                         .map(deadLetterLog::removeSubscription))
             .toArray(CompletableFuture<?>[]::new));
   }

@@ -2,8 +2,6 @@ package io.raftlog.internal.consumer.delivery;
 
 import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.consumer.call.Timings;
-import io.raftlog.internal.format.entry.SubscriptionId;
-import io.raftlog.internal.replica.tables.Subscribed;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
@@ -75,7 +73,6 @@ final class LongWait {
 
   /** Returns the generation of the log's last seek, or 0 if it has had none. */
   static long lastSeek(ConsumeCall call) {
-    Subscribed last = call.log().positions().get(SubscriptionId.SEEKS);
-    return last == null ? 0 : last.generation();
+    return call.log().positions().logMarks().lastSeekIndex();
   }
 }

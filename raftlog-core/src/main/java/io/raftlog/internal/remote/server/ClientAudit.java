@@ -9,7 +9,7 @@ import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.shared.AuditEvent;
 import io.raftlog.internal.shared.AuditEvent.Outcome;
 import io.raftlog.internal.shared.AuditLog;
-import io.raftlog.internal.shared.deadletters.DeadLetterSource;
+import io.raftlog.internal.shared.subscriptions.SubscriptionKind;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -118,7 +118,7 @@ record ClientAudit(AuditLog audit, AuditEvent.Caller caller) {
           case SEEK_RESUME -> event("resume", logId);
           // A consumer removes its retention hold after each dead letter.
           case REMOVE, SEEK_REMOVE ->
-              DeadLetterSource.Name.WRITER.matches(control.getName())
+              SubscriptionKind.of(control.getName()) == SubscriptionKind.HOLD
                   ? null
                   : event("remove", logId);
           default -> null;

@@ -45,8 +45,7 @@ final class ProducerOwnership {
    */
   private int specificity(ClientRights rights, String producer) {
     int ofGroup =
-        DeadLetterSource.Name.WRITER
-            .parse(producer)
+        DeadLetterSource.ofWriter(producer)
             .map(source -> rights.specificity(Action.SUBSCRIBE, source.log(), source.group()))
             .orElse(-1);
     return Math.max(ofGroup, rights.specificity(Action.APPEND, logId, producer));

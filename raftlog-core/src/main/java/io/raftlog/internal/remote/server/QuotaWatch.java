@@ -2,7 +2,6 @@ package io.raftlog.internal.remote.server;
 
 import io.raftlog.ClientRights;
 import io.raftlog.ClientRights.Action;
-import io.raftlog.DeadLetter;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.shared.Printable;
@@ -105,12 +104,7 @@ final class QuotaWatch {
 
   private void count(List<String> producers) {
     round++;
-    List<String> slices =
-        log.positions().all().keySet().stream()
-            .map(SubscriptionId::group)
-            .filter(id -> !id.name().isInternal())
-            .map(SubscriptionId::toString)
-            .toList();
+    List<SubscriptionId> slices = log.backend.positions().groups().slices();
     update(shared, sharedQuotas(producers.size(), slices.size()));
     principals.values().stream()
         .sorted(Comparator.comparingLong(each -> each.usage().round))
@@ -136,7 +130,8 @@ final class QuotaWatch {
             Math.min(maxSlices, PositionTable.MAX_SUBSCRIPTIONS)));
   }
 
-  private List<QuotaStatus> quotasOf(Permissions who, List<String> producers, List<String> slices) {
+  private List<QuotaStatus> quotasOf(
+      Permissions who, List<String> producers, List<SubscriptionId> slices) {
     ClientRights rights = who.rights();
     Optional<String> principal = Optional.of(rights.principal());
     List<QuotaStatus> quotas = new ArrayList<>();
@@ -148,7 +143,9 @@ final class QuotaWatch {
       long used =
           slices.stream()
               .filter(
-                  name -> !DeadLetter.isReplayBookmark(name) && who.maySubscribe(log.id(), name))
+                  id ->
+                      !id.kind().isReplayProgress()
+                          && who.maySubscribe(log.id(), id.group().toString()))
               .count();
       quotas.add(new QuotaStatus("subscriptions", principal, used, rights.maxSubscriptions()));
     }

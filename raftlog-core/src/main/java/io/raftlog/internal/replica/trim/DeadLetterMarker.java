@@ -4,7 +4,7 @@ import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.append.Admission;
 import io.raftlog.internal.replica.tables.PositionTable;
-import io.raftlog.internal.shared.deadletters.DeadLetterSource.Name;
+import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +36,12 @@ final class DeadLetterMarker {
           hasWriter(table.all().keySet())
               || (isNewTerm && hasWriter(admission.tables().producers().ids()));
     }
-    if (hasSeenWriter && !table.hasDeadLetters()) {
+    if (hasSeenWriter && !table.logMarks().hasDeadLetters()) {
       admission.tryAppend(CLAIM);
     }
   }
 
   private static boolean hasWriter(Collection<?> ids) {
-    return ids.stream().anyMatch(id -> Name.WRITER.parse(id.toString()).isPresent());
+    return ids.stream().anyMatch(id -> DeadLetterSource.isWriter(id.toString()));
   }
 }

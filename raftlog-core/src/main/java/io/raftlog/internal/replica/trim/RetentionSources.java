@@ -152,7 +152,7 @@ final class RetentionSources {
   }
 
   private static boolean isEventStore(long startOffset, PositionTable positions) {
-    return startOffset == 0 && positions.hasDecisions();
+    return startOffset == 0 && positions.logMarks().hasDecisions();
   }
 
   /**
@@ -167,16 +167,16 @@ final class RetentionSources {
   }
 
   /**
-   * Returns what the readers need. A queue keeps its recent request ids. Without a subscription, it
-   * also keeps the records that were appended after its last subscription was removed.
+   * Returns what the readers need. A queue keeps its recent request ids. Without a reader, it also
+   * keeps the records that were appended after its last reader was removed.
    *
-   * @param position the lowest committed offset; {@code Long.MAX_VALUE} without subscriptions
+   * @param position the lowest committed offset of all subscriptions, or {@code Long.MAX_VALUE}
    */
   RetentionRules.Needs needs(
       ReplicatedTables tables, long position, TrimGuard.Limits limits, long logTime) {
     SparseIndex marks = parts.applier().marks();
     long queued = Long.MAX_VALUE;
-    if (position == Long.MAX_VALUE && !limits.isDeadLetterLog()) {
+    if (!tables.positions().hasReader() && !limits.isDeadLetterLog()) {
       // The entry of the removal may also contain later records.
       long removalIndex = parts.applier().tables().positions().removalIndex();
       queued = marks.floor(Mark::index, removalIndex - 1).endOffset();

@@ -5,17 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftlog.DeadLetter;
 import io.raftlog.Header;
 import io.raftlog.LogRecord;
-import java.util.Arrays;
+import io.raftlog.internal.shared.subscriptions.SubscriptionKind;
+import io.raftlog.internal.shared.subscriptions.SubscriptionName;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The log and the consumer group in which a record failed. This type defines which records are dead
- * letters, and builds and parses the reserved names in a dead-letter log. Logs store these names,
- * so they never change.
+ * letters, and builds the {@linkplain SubscriptionKind reserved names} in a dead-letter log.
  *
  * @param log the source log
  * @param group the consumer group
@@ -26,73 +24,42 @@ public record DeadLetterSource(String log, String group) {
   private static final Set<String> DESCRIPTION_HEADERS =
       Set.of(DeadLetter.LOG, DeadLetter.SUBSCRIPTION, DeadLetter.OFFSET, DeadLetter.EXCEPTION);
 
-  /** The kinds of reserved names. Each name ends with {@code LOG/GROUP}. */
-  public enum Name {
-    /**
-     * The producer id with which a slice writes dead letters. It also names the slice's retention
-     * hold, a subscription that exists while a dead letter is being written.
-     */
-    WRITER("dead-letters", "(?:-[0-9]+)?/"),
-    /** The subscription before whose offset the group has no pending dead letter. */
-    BOOKMARK("replay/", ""),
-    /** The subscription that stores the end of the range that is being replayed or discarded. */
-    WINDOW_END("replay-end/", ""),
-    /** The subscription that reserves one dead letter while it is being replayed or discarded. */
-    RESERVATION("replay-end/@", "[0-9]{1,18}/"),
-    /** The subscription that marks one dead letter after the bookmark as replayed or discarded. */
-    MARK("replay/@", "[0-9]{1,18}/");
+  /**
+   * {@return the source that a name ends with}
+   *
+   * @param name a name whose kind {@linkplain SubscriptionKind#hasSource has a source}
+   */
+  public static DeadLetterSource in(SubscriptionName name) {
+    return new DeadLetterSource(name.sourceLog(), name.sourceGroup());
+  }
 
-    private final String prefix;
-    private final Pattern pattern;
+  /**
+   * {@return the source in a name of one kind, or empty for any other name}
+   *
+   * @param kind a kind that {@linkplain SubscriptionKind#hasSource has a source}
+   * @param subscription a subscription's name
+   */
+  public static Optional<DeadLetterSource> in(SubscriptionKind kind, String subscription) {
+    SubscriptionName name = SubscriptionName.parse(subscription);
+    return name.kind() == kind ? Optional.of(in(name)) : Optional.empty();
+  }
 
-    Name(String prefix, String number) {
-      this.prefix = prefix;
-      this.pattern = Pattern.compile("(?s)" + prefix + number + "([^@/][^/]*)/(.+)");
-    }
+  /**
+   * {@return the source whose dead letters a producer writes, or empty for any other producer}
+   *
+   * @param producerId the producer's id
+   */
+  public static Optional<DeadLetterSource> ofWriter(String producerId) {
+    return in(SubscriptionKind.HOLD, producerId);
+  }
 
-    /**
-     * {@return the source in a name of this kind, or empty for any other name}
-     *
-     * @param name a subscription's name or a producer id
-     */
-    public Optional<DeadLetterSource> parse(String name) {
-      // A quota check parses every name of a log, and few names have the prefix.
-      if (!name.startsWith(prefix)) {
-        return Optional.empty();
-      }
-      Matcher parts = pattern.matcher(name);
-      return parts.matches()
-          ? Optional.of(new DeadLetterSource(parts.group(1), parts.group(2)))
-          : Optional.empty();
-    }
-
-    /**
-     * {@return whether a name is of this kind}
-     *
-     * @param name a subscription's name or a producer id
-     */
-    public boolean matches(String name) {
-      return pattern.matcher(name).matches();
-    }
-
-    /**
-     * {@return the name of a dead letter's reservation or mark}
-     *
-     * @param source the source of the dead letter
-     * @param offset its offset in the dead-letter log
-     */
-    public String at(DeadLetterSource source, long offset) {
-      return prefix + offset + "/" + source;
-    }
-
-    /**
-     * {@return the offset in the name of a reservation or mark}
-     *
-     * @param name a result of {@link #at}
-     */
-    public long offsetIn(String name) {
-      return Long.parseLong(name, prefix.length(), name.indexOf('/', prefix.length()), 10);
-    }
+  /**
+   * {@return whether a producer writes dead letters}
+   *
+   * @param producerId the producer's id
+   */
+  public static boolean isWriter(String producerId) {
+    return SubscriptionKind.of(producerId) == SubscriptionKind.HOLD;
   }
 
   /**
@@ -103,7 +70,7 @@ public record DeadLetterSource(String log, String group) {
    * @throws IllegalArgumentException if the name is reserved
    */
   public static void checkGroupName(String group) {
-    if (Arrays.stream(Name.values()).anyMatch(kind -> kind.matches(group))) {
+    if (SubscriptionKind.of(group).hasSource()) {
       throw new IllegalArgumentException(
           "the group name \"%s\" is reserved for raftlog's dead letters and replays; choose a name with another prefix"
               .formatted(group));
@@ -149,7 +116,7 @@ public record DeadLetterSource(String log, String group) {
    * @param record a record of a dead-letter log
    */
   public static Optional<DeadLetterSource> namedBy(LogRecord record) {
-    return Name.WRITER.parse(record.producerId()).or(() -> inHeaders(record));
+    return ofWriter(record.producerId()).or(() -> inHeaders(record));
   }
 
   private static Optional<DeadLetterSource> inHeaders(LogRecord record) {
@@ -160,7 +127,7 @@ public record DeadLetterSource(String log, String group) {
     // Headers can contain any text, but a source must yield valid subscription names.
     return source.windowEnd().getBytes(UTF_8).length > MAX_NAME_BYTES
         ? Optional.empty()
-        : Name.BOOKMARK.parse(source.bookmark()).filter(source::equals);
+        : in(SubscriptionKind.BOOKMARK, source.bookmark()).filter(source::equals);
   }
 
   private static boolean isOnlyHeaders(LogRecord record) {
@@ -170,29 +137,34 @@ public record DeadLetterSource(String log, String group) {
   }
 
   /**
-   * {@return the source of a bookmark, window end, reservation or mark, or else empty}
+   * {@return whether a subscription stores how far this source's dead letters have been replayed}
    *
-   * @param subscription a subscription's name
+   * @param name a subscription's name
    */
-  public static Optional<DeadLetterSource> ofProgress(String subscription) {
-    return Name.BOOKMARK
-        .parse(subscription)
-        .or(() -> Name.MARK.parse(subscription))
-        .or(() -> ofUnfinished(subscription));
-  }
-
-  private static Optional<DeadLetterSource> ofUnfinished(String subscription) {
-    return Name.WINDOW_END.parse(subscription).or(() -> Name.RESERVATION.parse(subscription));
+  public boolean isProgress(SubscriptionName name) {
+    return name.kind().isReplayProgress() && equals(in(name));
   }
 
   /**
    * {@return whether a subscription shows a running or interrupted replay or discard of this
    * source}
    *
-   * @param subscription a subscription's name
+   * @param name a subscription's name
    */
-  public boolean isUnfinishedChange(String subscription) {
-    return ofUnfinished(subscription).filter(this::equals).isPresent();
+  public boolean isUnfinishedChange(SubscriptionName name) {
+    return (name.kind() == SubscriptionKind.WINDOW_END
+            || name.kind() == SubscriptionKind.RESERVATION)
+        && equals(in(name));
+  }
+
+  /**
+   * {@return the name that reserves or marks one dead letter}
+   *
+   * @param kind {@link SubscriptionKind#RESERVATION} or {@link SubscriptionKind#REPLAYED}
+   * @param offset the dead letter's offset in the dead-letter log
+   */
+  public String nameAt(SubscriptionKind kind, long offset) {
+    return kind.prefix() + offset + "/" + this;
   }
 
   /**
@@ -202,17 +174,17 @@ public record DeadLetterSource(String log, String group) {
    * @param slices the group's slice count
    */
   public String writer(int slice, int slices) {
-    return Name.WRITER.prefix + (slices == 1 ? "" : "-" + slice) + "/" + this;
+    return SubscriptionKind.HOLD.prefix() + (slices == 1 ? "" : "-" + slice) + "/" + this;
   }
 
   /** {@return the name of the group's bookmark} */
   public String bookmark() {
-    return Name.BOOKMARK.prefix + this;
+    return SubscriptionKind.BOOKMARK.prefix() + this;
   }
 
   /** {@return the name of the group's window end} */
   public String windowEnd() {
-    return Name.WINDOW_END.prefix + this;
+    return SubscriptionKind.WINDOW_END.prefix() + this;
   }
 
   @Override

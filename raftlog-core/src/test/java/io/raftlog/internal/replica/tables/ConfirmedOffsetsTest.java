@@ -103,7 +103,7 @@ class ConfirmedOffsetsTest {
   }
 
   private void seek(Mode mode, int slices, long position) {
-    long last = table.hasSeeks() ? generation(SubscriptionId.SEEKS) : 0;
+    long last = table.logMarks().hasSeeks() ? generation(SubscriptionId.SEEKS) : 0;
     apply(new ControlRun.Seek(last, index + 1, GROUP, mode, slices, position));
   }
 

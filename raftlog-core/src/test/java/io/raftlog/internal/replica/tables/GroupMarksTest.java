@@ -39,7 +39,8 @@ class GroupMarksTest {
   void shouldNeedNoMarkForAMultipleOfTheSliceCount() {
     seek(Mode.RESLICE, 4, 0);
 
-    assertThat(table.slicePositions()).isEqualTo(Map.of("a/b/c", List.of(10L, 50L, 10L, 50L)));
+    assertThat(table.groups().slicePositions())
+        .isEqualTo(Map.of("a/b/c", List.of(10L, 50L, 10L, 50L)));
     assertThat(table.marks().count()).isZero();
   }
 
@@ -54,7 +55,7 @@ class GroupMarksTest {
         "stored/group_marks", bytes.flip(), "A change needs a new feature level.");
     PositionTable stored =
         PositionTableCodec.decode(ByteBuffer.wrap(GoldenBytes.read("stored/group_marks")));
-    assertThat(stored.slicePositions()).isEqualTo(Map.of("a/b/c", List.of(10L, 10L, 10L)));
+    assertThat(stored.groups().slicePositions()).isEqualTo(Map.of("a/b/c", List.of(10L, 10L, 10L)));
     assertThat(stored.marks().progressOf(GROUP)).containsExactly(new GroupMarks.Progress(2, 1, 50));
     assertThat(stored.marks().isPaused(GROUP)).isTrue();
   }

@@ -31,7 +31,7 @@ class PositionTableTest {
     table.apply(new ControlRun.Seek(1, 3, GROUP, Mode.MOVE, 0, 10), 2);
 
     assertThat(table.check(new ControlRun.Position(SECOND, 2, 60))).isEqualTo(Answer.FENCED);
-    assertThat(table.groupPositions()).isEqualTo(Map.of("g", 10L));
+    assertThat(table.groups().positions()).isEqualTo(Map.of("g", 10L));
   }
 
   @Test
@@ -43,7 +43,7 @@ class PositionTableTest {
 
     table.apply(new ControlRun.Seek(1, 3, GROUP, Mode.REWIND, 0, 70), 4);
 
-    assertThat(table.slicePositions().get("g")).containsExactly(50L, 70L);
+    assertThat(table.groups().slicePositions().get("g")).containsExactly(50L, 70L);
     assertThat(Objects.requireNonNull(table.get(SECOND)).confirmed()).isEqualTo(70);
     assertThat(table.check(new ControlRun.Position(first, 2, 90))).isEqualTo(Answer.FENCED);
   }
@@ -56,7 +56,7 @@ class PositionTableTest {
 
     table.apply(new ControlRun.Seek(3, 3, GROUP, Mode.REWIND, 0, 70), 4);
 
-    assertThat(table.slicePositions().get("g")).containsOnly(50L);
+    assertThat(table.groups().slicePositions().get("g")).containsOnly(50L);
     assertThat(table.marks().progressOf(GROUP)).containsExactly(new GroupMarks.Progress(2, 1, 70));
   }
 
@@ -104,7 +104,7 @@ class PositionTableTest {
     table.apply(new ControlRun.Seek(1, 2, GROUP, Mode.REMOVE, 0, 0), 2);
 
     assertThat(table.check(first)).isEqualTo(Answer.FENCED);
-    assertThat(table.groupPositions()).isEmpty();
+    assertThat(table.groups().positions()).isEmpty();
   }
 
   @Test

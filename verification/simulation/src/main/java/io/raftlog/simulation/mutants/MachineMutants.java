@@ -57,7 +57,7 @@ public final class MachineMutants {
                   "the log is trimmed beyond the state's snapshot",
                   "a compaction removed entries that no snapshot had",
                   "replica/trim/TrimProposer.java",
-                  "Math.min(kept, tables.positions().trimLimit())",
+                  "Math.min(kept, tables.positions().logMarks().trimLimit())",
                   "kept"),
               Mutant.of(
                   "a linearizable query does not wait for the state",
