@@ -69,11 +69,14 @@ class SharedDeadLetterLogTest {
       RaftLog log = node.log("failed");
       appendOtherRecords(log, 3);
       get(get(log.subscription(name)).commit(1));
+      get(get(log.subscription("workers")).commit(3));
 
       get(log.changeRetention(Retention.NEEDED));
 
       soon(() -> log.status().startOffset() > 0);
-      assertThat(log.subscriptions()).containsExactly(new SubscriptionStatus(name, 1, 2));
+      assertThat(log.subscriptions())
+          .containsExactly(
+              new SubscriptionStatus(name, 1, 2), new SubscriptionStatus("workers", 3, 0));
     }
   }
 
