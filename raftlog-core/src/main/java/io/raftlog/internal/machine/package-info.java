@@ -1,6 +1,6 @@
 /**
  * Runs an application's state machine on a replica. Start at {@link
- * io.raftlog.internal.machine.ReplicatedMachine}; docs/design/state-machines.md has the protocol.
+ * io.raftlog.internal.machine.ReplicatedMachine}; docs/design/architecture.md#state-machines has the protocol.
  * The package is deterministic if its {@code MachinePorts} are, so the simulator can run it.
  */
 @NullMarked

@@ -61,8 +61,7 @@ class DocumentLinksTest {
           "decisions.md",
           "glossary.md",
           "storage.md",
-          "trimming.md",
-          "state-machines.md",
+          
           "cluster.md");
 
   /** A class, perhaps with a member of it: {@code RaftCore.propose}. */
