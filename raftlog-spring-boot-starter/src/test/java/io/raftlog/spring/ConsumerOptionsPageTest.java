@@ -41,7 +41,9 @@ class ConsumerOptionsPageTest {
             entry("withAttempts", "" + defaults.attempts()),
             entry("withRetryIf", defaults.retryIf().test(new Error()) ? "all" : "some"),
             entry("withBackoff", text(defaults.backoff()) + ", " + text(defaults.maxBackoff())),
-            entry("withHandlerTimeout", defaults.handlerTimeout().map(each -> text(each)).orElse("none")),
+            entry(
+                "withHandlerTimeout",
+                defaults.handlerTimeout().map(each -> text(each)).orElse("none")),
             entry("withDelay", text(defaults.delay())),
             entry("withLease", text(defaults.lease())),
             entry("withCommitInterval", text(defaults.commitInterval())));

@@ -56,13 +56,7 @@ class DocumentLinksTest {
 
   /** Pages that explain the code with the names of its classes. */
   private static final List<String> ABOUT_CODE =
-      List.of(
-          "architecture.md",
-          "decisions.md",
-          "glossary.md",
-          "storage.md",
-          
-          "cluster.md");
+      List.of("architecture.md", "decisions.md", "glossary.md", "storage.md", "cluster.md");
 
   /** A class, perhaps with a member of it: {@code RaftCore.propose}. */
   private static final Pattern NAME = Pattern.compile("`([A-Z]\\w*[a-z]\\w*)(?:\\.(\\w+))*`");
