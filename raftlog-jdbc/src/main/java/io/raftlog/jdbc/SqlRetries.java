@@ -58,7 +58,7 @@ public final class SqlRetries {
    *       UnfitInstanceException} instead.
    *   <li>If a batch of one record failed because of a lost connection, a deadlock or a lock
    *       timeout, the wrapper throws {@code RetryLaterException}. It does the same for up to five
-   *       minutes while a table, column or privilege is missing.
+   *       minutes while a schema, table, column or privilege is missing.
    *   <li>Otherwise the wrapper rethrows the exception. A failed batch of several records is then
    *       redelivered in smaller batches.
    * </ul>

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -608,6 +609,38 @@ abstract class ConsumerContract extends DatabaseFixture {
     assertBilled("a", "b");
     restore();
     return feed;
+  }
+
+  @Test
+  void shouldNotCommitTheTransactionThatTheDataSourceBindsToTheCallersThread() throws Exception {
+    Thread caller = Thread.currentThread();
+    Connection open = transaction();
+    Connection bound =
+        FaultyPool.proxy(
+            Connection.class,
+            (self, method, arguments) ->
+                method.getName().equals("close") ? null : method.invoke(open, arguments));
+    Sql.update(open, "INSERT INTO bills VALUES ('rolled back')");
+    AtomicReference<Thread> emptying = new AtomicReference<>();
+    append("a");
+
+    db =
+        Database.of(
+            FaultyPool.proxy(
+                DataSource.class,
+                (self, method, arguments) ->
+                    Thread.currentThread().equals(caller)
+                        ? bound
+                        : pool.dataSource().getConnection()));
+    db.createTables();
+    startBilling(QUICK);
+    cluster.await(() -> query("SELECT item FROM bills").contains("a"));
+    db.moveTo(log, "billing", 1);
+    db.rebuild(log, "billing", 1, connection -> emptying.set(Thread.currentThread()));
+
+    open.rollback();
+    assertBilled("a");
+    assertThat(emptying).hasValue(caller);
   }
 
   @Test

@@ -118,6 +118,18 @@ abstract class DatabaseFixture {
     return schema;
   }
 
+  /** Returns a pool whose search path has an empty schema before the schema of this test. */
+  FaultyPool poolWithEarlierSchema() throws SQLException {
+    String own = admin.getSchema();
+    String first = "first_" + own;
+    Sql.update(admin, "CREATE SCHEMA " + first);
+    String path =
+        Dialect.of(admin) == Dialect.H2
+            ? "%s;SCHEMA=%s;SCHEMA_SEARCH_PATH=%s".formatted(url, first, own)
+            : url.replace("currentSchema=", "currentSchema=" + first + ",");
+    return closeLater(new FaultyPool(path, 1));
+  }
+
   void backUp() throws SQLException {
     for (String table : TABLES) {
       Sql.update(admin, "CREATE TABLE saved_%s AS SELECT * FROM %s".formatted(table, table));

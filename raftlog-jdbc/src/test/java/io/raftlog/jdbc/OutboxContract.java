@@ -32,6 +32,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The behavior of an outbox on every supported database. */
 abstract class OutboxContract extends DatabaseFixture {
   @ParameterizedTest
+  @ValueSource(strings = {"raftlog_failure, raftlog_gap", "raftlog_mark, raftlog_position"})
+  void shouldCompleteTheTablesOfALaterSchemaAndRelayItsRows(String missing) throws SQLException {
+    Connections connections = new Connections(pool.dataSource(), Database.DEFAULT_IDLE_TIMEOUT);
+    new OutboxTable(connections, Group.ofOutbox(log, "shop", ""))
+        .insert(admin, null, StoredMessages.encodeHeaders(message("a")), "a".getBytes(UTF_8), null);
+    Sql.update(admin, "DROP TABLE " + missing);
+    db = Database.of(poolWithEarlierSchema().dataSource());
+
+    db.createTables();
+
+    assertThat(query("SELECT log FROM raftlog_gap UNION SELECT log FROM raftlog_position"))
+        .isEmpty();
+    open();
+    assertRelayed("a");
+  }
+
+  @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void shouldRelayOnlyCommittedMessagesIncludingLateCommits(boolean onClient) throws Exception {
     useClientIf(onClient);

@@ -108,11 +108,8 @@ class PostgresTest {
     /** The upgrade that {@link Ledger#checkTables} advises. */
     @Test
     void shouldUseTablesThatAMigrationAddsInALaterSchema() throws Exception {
-      String shared = admin.getSchema();
       Sql.update(admin, "DROP TABLE raftlog_failure, raftlog_gap");
-      Sql.update(admin, "CREATE SCHEMA first_" + shared);
-      String path = url.replace("currentSchema=", "currentSchema=first_" + shared + ",");
-      db = Database.of(closeLater(new FaultyPool(path, 1)).dataSource());
+      db = Database.of(poolWithEarlierSchema().dataSource());
       append("a");
       assertThatThrownBy(() -> startBilling(ONE_ATTEMPT)).hasMessageContaining("postgresql-2.sql");
 
@@ -135,6 +132,20 @@ class PostgresTest {
       db = Database.of(closeLater(new FaultyPool(url + "&" + mode, 1)).dataSource());
 
       shouldApplyOneOfTwoDeadLettersAndADeliberateSecondReplay();
+    }
+
+    @Test
+    void shouldRebuildWithAGeneratedColumnInTheLedger() throws Exception {
+      Sql.update(
+          admin,
+          "ALTER TABLE raftlog_gap ADD size BIGINT GENERATED ALWAYS AS (next - first) STORED");
+      append("a");
+      startBilling(ONE_ATTEMPT);
+      assertBilled("a");
+
+      db.rebuild(log, "billing", 0, connection -> Sql.update(connection, "DELETE FROM bills"));
+
+      assertBilled("a");
     }
 
     @Test
@@ -444,8 +455,40 @@ class PostgresTest {
     }
 
     @Test
-    void shouldNotCountAMigrationLockWaitAsAnAttempt() throws SQLException {
-      String limited = url + "&options=-c%20statement_timeout=1000";
+    void shouldWaitForASchemaThatAMigrationHasNotCreated() throws SQLException {
+      String schema = "new_" + admin.getSchema();
+      append("a");
+      ConsumerFeed feed =
+          db.consume(
+              log,
+              "billing",
+              ONE_ATTEMPT,
+              (connection, record) ->
+                  Sql.update(connection, "INSERT INTO bills SELECT %s.item()".formatted(schema)));
+      awaitPostponed(feed, "3F000");
+
+      Sql.update(
+          admin,
+          "CREATE SCHEMA %1$s; CREATE FUNCTION %1$s.item() RETURNS text RETURN 'a'"
+              .formatted(schema));
+
+      assertBilled("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+        strings = {
+          "statement_timeout=1s",
+          "statement_timeout=1s lock_timeout=1min",
+          "transaction_timeout=4s",
+          "transaction_timeout=4s lock_timeout=10s"
+        })
+    void shouldNotCountAMigrationLockWaitAsAnAttempt(String settings) throws SQLException {
+      assumeTrue(
+          !settings.contains("transaction_timeout")
+              || admin.getMetaData().getDatabaseMajorVersion() >= 17,
+          "transaction_timeout needs PostgreSQL 17");
+      String limited = url + "&options=--" + settings.replace(" ", "%20--");
       db = Database.of(closeLater(new FaultyPool(limited, 1)).dataSource());
       Connection migration = transaction();
       Sql.update(migration, "LOCK TABLE bills");

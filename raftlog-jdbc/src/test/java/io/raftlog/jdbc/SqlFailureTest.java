@@ -41,6 +41,7 @@ class SqlFailureTest {
           53400      | IN_HANDLER     | 1       |              | FAIL
           25P03      | AFTER_HANDLER  | 1       | idle before  | FAIL
           42P01      | IN_HANDLER     | 1       | five minutes | FAIL
+          3F000      | IN_HANDLER     | 1       | five minutes | FAIL
           42S22      | IN_HANDLER     | 1       | five minutes | FAIL
           0A000      | IN_HANDLER     | 1       | five minutes | FAIL
           # The environment.
@@ -53,6 +54,9 @@ class SqlFailureTest {
           55P03      | IN_HANDLER     | 1       |              | WAIT
           HYT00      | IN_HANDLER     | 1       |              | WAIT
           42P01      | IN_HANDLER     | 1       |              | WAIT
+          3F000      | IN_HANDLER     | 1       |              | WAIT
+          26000      | IN_HANDLER     | 1       | five minutes | WAIT
+          42P05      | IN_HANDLER     | 1       | five minutes | WAIT
           42703      | IN_HANDLER     | 1       |              | WAIT
           42883      | IN_HANDLER     | 1       |              | WAIT
           42501      | IN_HANDLER     | 1       |              | WAIT

@@ -44,6 +44,7 @@ class ReservedNamesPageTest {
           "raftlog-index",
           "raftlog-jdbc-",
           "raftlog-jdbc-abort",
+          "raftlog-jdbc-borrow",
           "raftlog-jdbc-refresh",
           "raftlog-jdbc-timer",
           "raftlog-listener",
