@@ -24,6 +24,12 @@ public final class PostgresServer implements AutoCloseable {
   /** CI sets this environment variable, so that a missing server cannot cause skipped tests. */
   private static final String REQUIRED = "RAFTLOG_REQUIRE_POSTGRES";
 
+  /**
+   * This environment variable selects the folder with PostgreSQL's programs, to test another
+   * version.
+   */
+  private static final String PROGRAMS = "RAFTLOG_POSTGRES_BIN";
+
   private static final Path DEBIAN_VERSIONS = Path.of("/usr/lib/postgresql");
   private static final String USER = "postgres";
   private static final boolean ROOT = "root".equals(System.getProperty("user.name"));
@@ -96,6 +102,10 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   private static Optional<Path> findPrograms() {
+    String selected = System.getenv(PROGRAMS);
+    if (selected != null) {
+      return Optional.of(Path.of(selected).toAbsolutePath());
+    }
     Stream<Path> debian =
         Stream.ofNullable(DEBIAN_VERSIONS.toFile().listFiles())
             .flatMap(Stream::of)
