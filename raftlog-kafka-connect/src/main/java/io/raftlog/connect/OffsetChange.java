@@ -5,11 +5,15 @@ import io.raftlog.Failure;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogClient;
 import io.raftlog.StartAt;
+import io.raftlog.internal.shared.ExportSubscription;
 import io.raftlog.internal.shared.ModuleWaits;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -26,10 +30,15 @@ final class OffsetChange {
   /** The timeout for moving the subscriptions, well below the 90 s of Connect's REST requests. */
   private static final long TIMEOUT_SECONDS = 30;
 
+  private static final CompletableFuture<Void> DONE = CompletableFuture.allOf();
+
   private final SourceConfig config;
 
   /** The new offset of each log; empty for a reset. */
   private final Map<String, Optional<SourceOffset>> targets = new TreeMap<>();
+
+  /** The logs that a reset has not named; see {@link #rereadDropped}. */
+  private final List<String> unnamedLogs;
 
   OffsetChange(SourceConfig config, Map<Map<String, ?>, Map<String, ?>> offsets) {
     this.config = config;
@@ -50,16 +59,21 @@ final class OffsetChange {
     // Ignore logs that the connector no longer copies. They may have been deleted, and must not get
     // a subscription.
     targets.keySet().retainAll(config.logs());
+    boolean isReset = offsets.values().stream().allMatch(offset -> offset == null);
+    unnamedLogs =
+        config.logs().stream().filter(log -> isReset && !targets.containsKey(log)).toList();
   }
 
   /** Blocks until all subscriptions have moved. Moves none if one of the offsets is invalid. */
   void apply() {
-    if (targets.isEmpty()) {
+    if (targets.isEmpty() && unnamedLogs.isEmpty()) {
       return;
     }
     try (RaftLogClient client = config.connect()) {
       ModuleWaits.get(
-          forEachLog(client, this::check).thenCompose(checked -> forEachLog(client, this::move)),
+          forEachLog(client, this::check)
+              .thenCompose(checked -> forEachLog(client, this::move))
+              .thenCompose(moved -> rereadUnnamedLogs(client)),
           TIMEOUT_SECONDS,
           TimeUnit.SECONDS);
     } catch (InterruptedException e) {
@@ -123,5 +137,55 @@ final class OffsetChange {
               claimed.close();
               return log.seek(config.subscription(), to);
             });
+  }
+
+  private CompletableFuture<Void> rereadUnnamedLogs(RaftLogClient client) {
+    return CompletableFuture.allOf(
+        unnamedLogs.stream()
+            .map(name -> rereadDroppedIfExists(client.log(name)))
+            .toArray(CompletableFuture[]::new));
+  }
+
+  /**
+   * Ignores an unknown log, because a mistake in one log's name must not block another log's reset.
+   */
+  private CompletableFuture<?> rereadDroppedIfExists(RaftLog log) {
+    return log.endOffset(Consistency.LINEARIZABLE)
+        .handle(
+            (end, thrown) -> {
+              if (thrown != null
+                  && !(Failure.of(thrown).cause() instanceof IllegalArgumentException)) {
+                throw new CompletionException(Failure.of(thrown).cause());
+              }
+              return thrown == null;
+            })
+        .thenCompose(exists -> exists ? rereadDropped(log) : DONE);
+  }
+
+  /**
+   * Moves a subscription back to the first retained record, if it certifies that none of the
+   * retained records that it has passed has reached Kafka.
+   *
+   * <p>Connect stores no offset for a log whose records a transform has all dropped, so a reset of
+   * the whole connector does not name that log. Such a reset looks like a reset of only the named
+   * logs, which must not copy another log's records again. This method is right for both requests.
+   */
+  private CompletableFuture<Void> rereadDropped(RaftLog log) {
+    ExportSubscription subscription = ExportSubscription.of(log, config.subscription());
+    OptionalLong external = subscription.externalOffset();
+    long start = log.status().startOffset();
+    if (external.isEmpty()
+        || external.getAsLong() > start
+        || subscription.resumeOffset(external.getAsLong()) <= start) {
+      return DONE;
+    }
+    // The seek withdraws the certificate. Renew it, or the task would report the dropped records
+    // that the log has trimmed as lost.
+    return log.seek(config.subscription(), StartAt.earliest())
+        .thenCompose(
+            moved ->
+                subscription.tryMove(
+                    external.getAsLong(), subscription.externalOffset().orElseThrow()))
+        .thenAccept(renewed -> {});
   }
 }
