@@ -8,6 +8,7 @@ import io.raftlog.internal.shared.AuditLog;
 import io.raftlog.internal.shared.CredentialFiles;
 import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.NodeInternals;
+import io.raftlog.internal.shared.ReloadedFile;
 import io.raftlog.tls.Certificates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -128,8 +130,8 @@ public final class AdminServer implements AutoCloseable {
   public static final class Builder {
     private final RaftLogNode node;
     private String address = DEFAULT_ADDRESS;
-    private @Nullable String token;
-    private @Nullable String readOnlyToken;
+    private @Nullable Supplier<String> token;
+    private @Nullable Supplier<String> readOnlyToken;
     private @Nullable SSLContext tls;
     private @Nullable Certificates certificates;
     private boolean readOnly;
@@ -162,22 +164,35 @@ public final class AdminServer implements AutoCloseable {
      * @throws IllegalArgumentException when the secret does not meet these requirements
      */
     public Builder token(String secret) {
-      token = Protocol.checkToken(Objects.requireNonNull(secret, "token must not be null"));
+      String checked =
+          Protocol.checkToken(Objects.requireNonNull(secret, "token must not be null"));
+      token = () -> checked;
       return this;
     }
 
     /**
-     * Reads the {@link #token} from a file immediately. Later changes to the file are ignored.
+     * Reads the {@link #token} from a file, and reloads it within a second of a change. If a
+     * changed file is unreadable or invalid, an error is logged and the previous token remains in
+     * effect.
      *
      * @param file a file that contains only the token
      * @return this builder
      * @throws UncheckedIOException when the file cannot be read
      */
     public Builder tokenFile(Path file) {
+      token = reloadedToken("admin token", file);
+      return this;
+    }
+
+    private static Supplier<String> reloadedToken(String name, Path file) {
+      return new ReloadedFile<>(name, file, path -> readToken(name, path));
+    }
+
+    private static String readToken(String name, Path file) {
       try {
-        return token(Protocol.readToken(file));
+        return Protocol.checkToken(name, CredentialFiles.readToken(file));
       } catch (IOException e) {
-        throw new UncheckedIOException("cannot read the admin token: " + e, e);
+        throw new UncheckedIOException("cannot read the %s: %s".formatted(name, e), e);
       }
     }
 
@@ -190,27 +205,24 @@ public final class AdminServer implements AutoCloseable {
      * @throws IllegalArgumentException when the secret is not a valid token
      */
     public Builder readOnlyToken(String secret) {
-      readOnlyToken =
+      String checked =
           Protocol.checkToken(
               "read-only token",
               Objects.requireNonNull(secret, "read-only token must not be null"));
+      readOnlyToken = () -> checked;
       return this;
     }
 
     /**
-     * Reads the {@link #readOnlyToken} from a file immediately. Later changes to the file are
-     * ignored.
+     * Reads the {@link #readOnlyToken} from a file, and reloads it as {@link #tokenFile} does.
      *
      * @param file a file that contains only the token
      * @return this builder
      * @throws UncheckedIOException when the file cannot be read
      */
     public Builder readOnlyTokenFile(Path file) {
-      try {
-        return readOnlyToken(CredentialFiles.readToken(file));
-      } catch (IOException e) {
-        throw new UncheckedIOException("cannot read the read-only token: " + e, e);
-      }
+      readOnlyToken = reloadedToken("read-only token", file);
+      return this;
     }
 
     /**
@@ -277,7 +289,7 @@ public final class AdminServer implements AutoCloseable {
      * @throws UncheckedIOException when the address cannot be bound
      */
     public AdminServer start() {
-      String secret = token;
+      Supplier<String> secret = token;
       if (secret == null) {
         throw new IllegalArgumentException("the admin endpoint needs a token or a token file");
       }

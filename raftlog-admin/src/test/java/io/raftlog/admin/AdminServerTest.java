@@ -3,6 +3,7 @@ package io.raftlog.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlog.LogOptions;
 import io.raftlog.RaftLogNode;
@@ -12,6 +13,8 @@ import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -21,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class AdminServerTest {
   private static final String TOKEN = "0123456789abcdef";
@@ -112,6 +116,42 @@ class AdminServerTest {
                     .readOnlyToken(viewer)
                     .start())
         .hasMessageContaining("needs a token");
+  }
+
+  @Test
+  void shouldFollowReplacedTokenFiles(@TempDir Path folder) throws IOException {
+    Path admin = Files.writeString(folder.resolve("admin"), "old-" + TOKEN);
+    Path viewer = Files.writeString(folder.resolve("viewer"), "old-viewer-" + TOKEN);
+    try (AdminServer both = builder().tokenFile(admin).readOnlyTokenFile(viewer).start()) {
+      Files.writeString(admin, "new-" + TOKEN + "\n");
+      Files.writeString(viewer, "viewer-" + TOKEN);
+
+      awaitOverview(both, "new-" + TOKEN, "\"readOnly\":false");
+      awaitOverview(both, "viewer-" + TOKEN, "\"readOnly\":true");
+      for (String old : List.of("old-" + TOKEN, "old-viewer-" + TOKEN)) {
+        assertThat(call(both, old, "GET /v1/overview", "")).startsWith("HTTP/1.1 401");
+      }
+    }
+  }
+
+  @Test
+  void shouldNotPromoteTheReadOnlyTokenIfAFileIsReplacedByMistake(@TempDir Path folder)
+      throws IOException {
+    String viewerToken = "viewer-" + TOKEN;
+    Path admin = Files.writeString(folder.resolve("admin"), TOKEN);
+    Path viewer = Files.writeString(folder.resolve("viewer"), viewerToken);
+    try (AdminServer both = builder().tokenFile(admin).readOnlyTokenFile(viewer).start()) {
+      Files.writeString(viewer, "short");
+      Files.writeString(admin, viewerToken);
+
+      awaitOverview(both, TOKEN, "HTTP/1.1 401");
+      assertThat(call(both, viewerToken, "GET /v1/overview", "")).contains("\"readOnly\":true");
+      assertThat(call(both, "short", "GET /v1/overview", "")).startsWith("HTTP/1.1 401");
+    }
+  }
+
+  private void awaitOverview(AdminServer from, String token, String expected) {
+    await().until(() -> call(from, token, "GET /v1/overview", "").contains(expected));
   }
 
   @Test
