@@ -14,7 +14,7 @@ public final class NodeStartException extends RaftLogException {
 
   /** Why a node could not start. */
   public enum Reason {
-    /** An address could not be parsed or resolved. */
+    /** An address could not be parsed or resolved, or its host name cannot be used with TLS. */
     BAD_ADDRESS,
     /** The node's own address is in use, or does not belong to this host. */
     ADDRESS_IN_USE,

@@ -97,6 +97,12 @@ final class Connection {
     try {
       URI given = new URI(address.contains("://") ? address : "//" + address);
       String host = given.getHost();
+      if (host == null && Objects.requireNonNullElse(given.getAuthority(), "").contains("_")) {
+        throw new Failure(
+            Exit.USAGE,
+            "the node address '%s' has an underscore in its host name, which TLS does not allow; use another name, or an IP address"
+                .formatted(address));
+      }
       if (host == null
           || given.getUserInfo() != null
           || given.getPort() > 65_535

@@ -28,6 +28,12 @@ class ConnectionTest {
   }
 
   @Test
+  void shouldExplainThatTlsForbidsAnUnderscore() {
+    assertThatThrownBy(() -> Connection.uri("raft_1.invalid:7500", true))
+        .hasMessageContaining("underscore");
+  }
+
+  @Test
   void shouldKeepThePathPrefixOfAProxy() {
     assertThat(Connection.uri("https://ops.invalid/n1/", false))
         .hasToString("https://ops.invalid/n1");

@@ -187,7 +187,7 @@ final class RunningTransport {
   static RunningTransport start(
       TransportSettings settings, TransportContext context, TransportListener listener) {
     PeerIdentity identity = PeerIdentity.of(context);
-    Map<NodeId, Address> addresses = parse(context.addresses());
+    Map<NodeId, Address> addresses = parse(context.addresses(), settings);
     Address own = addresses.remove(context.self());
     if (own == null) {
       throw new IllegalStateException("no address for " + context.self());
@@ -261,14 +261,14 @@ final class RunningTransport {
     }
   }
 
-  private static Map<NodeId, Address> parse(Map<NodeId, String> texts) {
+  private static Map<NodeId, Address> parse(Map<NodeId, String> texts, TransportSettings settings) {
     Map<NodeId, Address> addresses = new TreeMap<>();
     List<String> faults = new ArrayList<>();
     new TreeMap<>(texts)
         .forEach(
             (member, text) -> {
               try {
-                addresses.put(member, Address.parse(text));
+                addresses.put(member, settings.memberAddress(text));
               } catch (IllegalArgumentException e) {
                 faults.add("address \"" + text + "\" of member " + member + " " + e.getMessage());
               }

@@ -27,4 +27,19 @@ record TransportSettings(
     @Nullable IoBackend backend,
     HostLookup lookup,
     @Nullable Tls tls,
-    boolean allowsPlainTcp) {}
+    boolean allowsPlainTcp) {
+
+  /**
+   * Parses a member's address.
+   *
+   * @throws IllegalArgumentException if this transport cannot dial the address; the message says
+   *     why
+   */
+  Address memberAddress(String text) {
+    Address address = Address.parse(text);
+    if (tls != null) {
+      tls.checkDialable(address);
+    }
+    return address;
+  }
+}
