@@ -4,6 +4,7 @@ import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RunCursor;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.tables.ForgottenRecords.Place;
+import java.util.Arrays;
 import java.util.function.LongFunction;
 
 /**
@@ -24,6 +25,9 @@ final class SequenceSearch {
 
   private static final int FIRST_STRIDE = 1_024;
 
+  /** The approximate heap of a search that has found nothing, including its entry in a map. */
+  private static final int OBJECT_BYTES = 300;
+
   private final ProducerId producer;
   private final long sequence;
   private final Place before;
@@ -38,9 +42,12 @@ final class SequenceSearch {
   private long cursor;
   private long stride = FIRST_STRIDE;
 
+  /** The producer's last sequence number in the entry that was examined last, or -1. */
+  private long lastSeen;
+
   // The wanted record and its successors in the same entry.
-  private final long[] offsets = new long[MAX_FOUND_RECORDS];
-  private final int[] crcs = new int[MAX_FOUND_RECORDS];
+  private long[] offsets = new long[0];
+  private int[] crcs = new int[0];
   private int foundRecords;
   private long timestamp;
 
@@ -99,6 +106,11 @@ final class SequenceSearch {
     return timestamp;
   }
 
+  /** The approximate heap that this search needs. Only {@link #step} changes it. */
+  int heapBytes() {
+    return OBJECT_BYTES + foundRecords * (Long.BYTES + Integer.BYTES);
+  }
+
   /** Excludes the offsets that were trimmed. */
   void startAt(long startOffset) {
     low = Math.max(low, startOffset);
@@ -131,15 +143,9 @@ final class SequenceSearch {
   }
 
   private void examine(LogEntry entry) {
-    long lastSeen = -1;
-    long offset = entry.header().firstOffset();
-    for (RunCursor run = entry.runs(); run.nextRun(); offset += run.count()) {
-      boolean isInRange = offset + run.count() > before.offset() && offset <= after.offset();
-      if (isInRange && !run.isControl() && run.producer().equals(producer)) {
-        lastSeen = run.firstSequence() + run.count() - 1;
-        keepFound(run, offset);
-      }
-    }
+    lastSeen = -1;
+    long firstOffset = entry.header().firstOffset();
+    entry.forEachRunOf(producer, (run, number) -> examine(run, firstOffset + number));
     if (foundRecords > 0) {
       timestamp = entry.header().timestamp();
     } else if (lastSeen < 0) {
@@ -153,13 +159,23 @@ final class SequenceSearch {
     }
   }
 
+  private void examine(RunCursor run, long offset) {
+    if (offset + run.count() > before.offset() && offset <= after.offset()) {
+      lastSeen = run.firstSequence() + run.count() - 1;
+      keepFound(run, offset);
+    }
+  }
+
   private void keepFound(RunCursor run, long firstOffset) {
     long at = sequence + foundRecords - run.firstSequence();
     if (at < 0 || at >= run.count() || foundRecords == MAX_FOUND_RECORDS) {
       return;
     }
     int[] stored = run.crcs();
-    for (int i = (int) at; i < stored.length && foundRecords < MAX_FOUND_RECORDS; i++) {
+    int length = Math.min(MAX_FOUND_RECORDS, foundRecords + stored.length - (int) at);
+    offsets = Arrays.copyOf(offsets, length);
+    crcs = Arrays.copyOf(crcs, length);
+    for (int i = (int) at; foundRecords < length; i++) {
       offsets[foundRecords] = firstOffset + i;
       crcs[foundRecords++] = stored[i];
     }

@@ -28,8 +28,11 @@ import org.jspecify.annotations.Nullable;
  * that the next append continues from the same place, and so does a retry after a timeout.
  */
 public final class StoredRetries {
-  /** The number of idle searches that are kept. Each needs about 3 kB. */
-  private static final int MAX_IDLE_SEARCHES = 1_024;
+  /**
+   * The heap for idle searches: 4 MiB. It holds the searches of more than 10,000 producers whose
+   * records alternate in the log, or of 1,200 producers that append long lists.
+   */
+  private static final int MAX_IDLE_BYTES = 4 << 20;
 
   /** The applied entries of the replica. */
   public interface Entries {
@@ -46,6 +49,8 @@ public final class StoredRetries {
 
   /** The searches that are not reading, the least recently used first. */
   private final Map<ProducerId, SequenceSearch> idle = new LinkedHashMap<>();
+
+  private long idleBytes;
 
   private final Map<ProducerId, SequenceSearch> reading = new HashMap<>();
 
@@ -85,7 +90,7 @@ public final class StoredRetries {
   }
 
   private SequenceSearch searchFor(ProducerId producer, ForgottenRecords left) {
-    SequenceSearch last = idle.remove(producer);
+    SequenceSearch last = takeIdle(producer);
     SequenceSearch search =
         last == null
             ? new SequenceSearch(producer, left.fromSequence(), left.before(), left.after())
@@ -96,9 +101,16 @@ public final class StoredRetries {
 
   private void keep(ProducerId producer, SequenceSearch search) {
     idle.put(producer, search);
-    if (idle.size() > MAX_IDLE_SEARCHES) {
-      idle.remove(idle.keySet().iterator().next());
+    idleBytes += search.heapBytes();
+    while (idleBytes > MAX_IDLE_BYTES) {
+      takeIdle(idle.keySet().iterator().next());
     }
+  }
+
+  private @Nullable SequenceSearch takeIdle(ProducerId producer) {
+    SequenceSearch search = idle.remove(producer);
+    idleBytes -= search == null ? 0 : search.heapBytes();
+    return search;
   }
 
   private static void compare(
@@ -119,7 +131,7 @@ public final class StoredRetries {
   }
 
   private void read(PendingAppend.Records append, SequenceSearch search, Runnable afterRead) {
-    idle.remove(append.producer);
+    takeIdle(append.producer);
     reading.put(append.producer, search);
     var unused =
         entries
