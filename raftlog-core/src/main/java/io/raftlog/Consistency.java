@@ -6,7 +6,7 @@ public enum Consistency {
    * Reads the records that this node knows to be committed, without contacting other nodes. The
    * newest records may be missing, but every append that this node has acknowledged since it
    * started is included. After a crash, the node may return fewer records than before until it
-   * hears from a leader.
+   * hears from a leader. A member with a new disk first waits for its copy of the log.
    */
   LOCAL,
   /**

@@ -45,9 +45,10 @@ public final class StartAt {
    * consume}. A member first catches up, however long that takes.
    *
    * <p>Records that this instance knew at the call are never delivered, and its own later appends
-   * always are. For other records, the timestamp decides, so the start is exact to a millisecond
-   * plus the skew between this instance's clock and the leader's. A seek or a durable subscription
-   * starts at an end that the log had before the call's future completed.
+   * always are. For other records, the timestamp decides. The leader's clock tells the time of the
+   * call, so the start is exact to a millisecond plus one round trip to the leader, even if this
+   * instance's clock is wrong. A seek or a durable subscription starts at an end that the log had
+   * before the call's future completed.
    *
    * @return the start
    */

@@ -42,7 +42,7 @@ final class GroupCreation {
     this.call = call;
     this.offsets = new Offsets(call.log());
     this.seeks = new Seeks(call.log(), call.ports());
-    this.called = offsets.now(call.ports().wallMillis());
+    this.called = offsets.now(call.ports().wallMillis(), call.ports().threads().timer());
   }
 
   /**

@@ -14,6 +14,7 @@ import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.support.SliceFilter;
 import java.util.Collection;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +107,14 @@ public interface LogPort {
    * that the options request, as a read does.
    */
   CompletableFuture<ReadResult> readEnd(ReadOptions options);
+
+  /**
+   * Returns a time that the leader's clock has shown during this call, as a record's timestamp
+   * would. The result is empty if the leader, or a client's member, runs release 1d9a06dbd.
+   *
+   * @param linearizable the options of the read that reaches the leader
+   */
+  CompletableFuture<OptionalLong> leaderMillis(ReadOptions linearizable);
 
   /** See {@link io.raftlog.RaftLog#offsetAt}. */
   CompletableFuture<Long> offsetAt(long epochMillis);

@@ -6,9 +6,11 @@ import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.StartAt;
 import io.raftlog.internal.port.LogPort;
+import io.raftlog.internal.support.TaskTimer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 
 /**
  * Looks up offsets in one log, for example by time, and waits for this node to catch up with them.
@@ -21,10 +23,24 @@ public final class Offsets {
   /**
    * When a caller asked to start.
    *
-   * @param wallMillis the time by this instance's clock
+   * @param wallMillis the time by this instance's wall clock, which may be wrong
+   * @param nanos the time by this instance's monotonic clock
+   * @param nowNanos reads that monotonic clock
    * @param knownEnd the log's end offset as this instance knew it then, which may have been stale
    */
-  public record Moment(long wallMillis, long knownEnd) {}
+  public record Moment(long wallMillis, long nanos, LongSupplier nowNanos, long knownEnd) {
+    /**
+     * Converts this moment to the leader's clock, which gives the records their timestamps. The
+     * leader's clock showed {@code leaderMillis} at some time between {@code askedNanos} and now,
+     * so the result lies in a range as wide as that round trip. A correct wall clock identifies the
+     * time within the range. Otherwise the earliest time is returned, which skips no later record.
+     */
+    long byLeadersClock(long leaderMillis, long askedNanos) {
+      long earliest = leaderMillis + Math.floorDiv(nanos - nowNanos.getAsLong(), 1_000_000);
+      long latest = leaderMillis - (askedNanos - nanos) / 1_000_000;
+      return earliest <= wallMillis && wallMillis <= latest ? wallMillis : earliest;
+    }
+  }
 
   private final LogPort log;
 
@@ -56,8 +72,20 @@ public final class Offsets {
             end ->
                 end <= knownEnd
                     ? CompletableFuture.completedFuture(end)
-                    : log.offsetAt(given.wallMillis())
+                    : timestampOf(given)
+                        .thenCompose(log::offsetAt)
                         .thenApply(found -> Math.max(found, knownEnd)));
+  }
+
+  /** Returns the timestamp that a record would have received at an earlier moment. */
+  private CompletableFuture<Long> timestampOf(Moment given) {
+    long askedNanos = given.nowNanos().getAsLong();
+    return log.leaderMillis(catchingUp())
+        .thenApply(
+            millis ->
+                millis.isPresent()
+                    ? given.byLeadersClock(millis.getAsLong(), askedNanos)
+                    : given.wallMillis());
   }
 
   /**
@@ -80,9 +108,9 @@ public final class Offsets {
     };
   }
 
-  /** Returns the current moment, given the time by this instance's clock. */
-  public Moment now(long wallMillis) {
-    return new Moment(wallMillis, log.endOffset());
+  /** Returns the current moment, given this instance's wall clock and monotonic clock. */
+  public Moment now(long wallMillis, TaskTimer timer) {
+    return new Moment(wallMillis, timer.nowNanos(), timer::nowNanos, log.endOffset());
   }
 
   /** See {@link io.raftlog.RaftLog#offsetAt}. */
@@ -133,7 +161,11 @@ public final class Offsets {
    * </ol>
    */
   public CompletableFuture<?> caughtUp() {
-    return readEnd(LINEARIZABLE.withTimeout(Duration.ofNanos(log.appendTimeoutNanos())));
+    return readEnd(catchingUp());
+  }
+
+  private ReadOptions catchingUp() {
+    return LINEARIZABLE.withTimeout(Duration.ofNanos(log.appendTimeoutNanos()));
   }
 
   public CompletableFuture<ReadResult> readEnd(ReadOptions readOptions) {

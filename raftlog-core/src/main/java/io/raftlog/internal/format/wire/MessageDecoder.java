@@ -233,7 +233,8 @@ final class MessageDecoder {
         natural("term", wire.getTerm()),
         natural("session", wire.getSession()),
         natural("read_id", wire.getReadId()),
-        natural("read_index", wire.getReadIndex()));
+        natural("read_index", wire.getReadIndex()),
+        wire.getClockMillis());
   }
 
   private static TrimRequest trimRequest(Header.TrimRequest wire) {

@@ -211,6 +211,7 @@ final class MessageEncoder {
         .setSession(message.session())
         .setReadId(message.readId())
         .setReadIndex(message.readIndex())
+        .setClockMillis(message.clockMillis())
         .build();
   }
 

@@ -99,6 +99,11 @@ public final class EntryTail {
     return timestamps.next(nowNanos);
   }
 
+  /** The timestamp that this node would give to an entry now. */
+  public long clockMillis() {
+    return timestamps.current();
+  }
+
   /** The offset that the next record gets. */
   public long endOffset() {
     LogEntry last = cache.get(cache.toIndex());

@@ -57,17 +57,23 @@ final class Timestamps {
     return TimeUnit.MILLISECONDS.toNanos(Math.max(0, wallMillis.getAsLong() - last));
   }
 
-  /** The timestamp for the leader's next entry. */
+  /** The timestamp for the leader's next entry. Warns if the clock is far behind the last entry. */
   long next(long nowNanos) {
     long wall = wallMillis.getAsLong();
-    if (last - wall <= MAX_DIFFERENCE_MILLIS) {
-      return Math.max(last, wall);
+    if (last - wall > MAX_DIFFERENCE_MILLIS && warnings.isDue(nowNanos)) {
+      log.behindLastEntry(last - wall, wall >= EARLIEST_MILLIS);
     }
-    boolean isSet = wall >= EARLIEST_MILLIS;
-    if (warnings.isDue(nowNanos)) {
-      log.behindLastEntry(last - wall, isSet);
-    }
-    return isSet ? wall : last;
+    return timestampAt(wall);
+  }
+
+  /** The timestamp that this node would give to an entry now. */
+  long current() {
+    return timestampAt(wallMillis.getAsLong());
+  }
+
+  private long timestampAt(long wall) {
+    boolean stepsBack = last - wall > MAX_DIFFERENCE_MILLIS && wall >= EARLIEST_MILLIS;
+    return stepsBack ? wall : Math.max(last, wall);
   }
 
   /**

@@ -93,6 +93,13 @@ class WireGoldenTest {
   }
 
   @Test
+  void shouldWriteAndReadTheGoldenBytesOfTheLeadersClock() {
+    assertGolden(
+        "wire/read_index_response_clock",
+        bootstrapped(new ReadIndexResponse(7, 1_700_000_000_000L, 13, 300, 1_800_000_000_000L)));
+  }
+
+  @Test
   void shouldWriteAndReadTheGoldenBytesOfADeclaredRetention() {
     AppendResponse response = AppendResponse.matched(7, 300, 1010, false, false, false);
     Retention retention = new Retention(Duration.ofNanos(4), 5, 6, Long.MAX_VALUE);
@@ -181,7 +188,7 @@ class WireGoldenTest {
                   0));
       case READ_INDEX_REQUEST -> bootstrapped(new ReadIndexRequest(7, 1_700_000_000_000L, 13));
       case READ_INDEX_RESPONSE ->
-          bootstrapped(new ReadIndexResponse(7, 1_700_000_000_000L, 13, Long.MAX_VALUE));
+          bootstrapped(new ReadIndexResponse(7, 1_700_000_000_000L, 13, Long.MAX_VALUE, 0));
     };
   }
 
