@@ -8,7 +8,12 @@ import static io.raftlog.TestCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlog.internal.handles.NodeLog;
+import io.raftlog.internal.handles.ReplicaBackend;
+import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.log.EntryTail;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -184,6 +189,67 @@ class ClientProducerIdsTest {
                 () ->
                     get(log.append(id, 0, bytes("x")).handle((result, thrown) -> thrown == null)));
       }
+    }
+  }
+
+  @Test
+  void shouldRememberAnIdleIdUntilItsPrincipalNeedsTheQuota() {
+    try (ServedCluster cluster = new ServedCluster(TestCluster.CALM)) {
+      RaftLog log = client(cluster, "shop", 2).log(LOG);
+      get(log.append("shop-0", 0, bytes("x")));
+      passDays(cluster, 30);
+      get(log.append("shop-1", 0, bytes("x")));
+      assertThat(get(log.append("shop-0", 0, bytes("x"))).outcome())
+          .isEqualTo(AppendResult.Outcome.DUPLICATE);
+
+      get(log.append("shop-2", 0, bytes("x")));
+
+      assertThat(ServedCluster.thrownBy(log.append("shop-3", 0, bytes("x"))))
+          .isInstanceOf(AccessRefusedException.class);
+      assertThat(get(log.append("shop-1", 0, bytes("x"))).outcome())
+          .isEqualTo(AppendResult.Outcome.DUPLICATE);
+    }
+  }
+
+  @Test
+  void shouldEvictTheLongIdleIdsOfMembersWhenTheyFillTheTable() {
+    try (ServedCluster cluster = new ServedCluster(TestCluster.calm().maxProducers(12).build())) {
+      RaftLog member = cluster.node("n1").log(LOG);
+      for (int i = 0; i < 10; i++) {
+        get(member.append("member-" + i, 0, bytes("x")));
+      }
+      passDays(cluster, 8);
+      RaftLog log = client(cluster, "shop", 25).log(LOG);
+
+      for (int i = 0; i < 5; i++) {
+        get(log.append("shop-" + i, 0, bytes("x")));
+      }
+
+      assertThat(get(member.append("member-9", 0, bytes("x"))).outcome())
+          .isEqualTo(AppendResult.Outcome.DUPLICATE);
+    }
+  }
+
+  /** Advances the log time, which no wall clock affects. */
+  private static void passDays(ServedCluster cluster, int days) {
+    for (String id : ServedCluster.MEMBERS) {
+      Replica replica =
+          ((ReplicaBackend) ((NodeLog) cluster.node(id).log(LOG)).backend()).replica();
+      get(
+          CompletableFuture.runAsync(
+              () -> advance(replica, Duration.ofDays(days)), replica.tasks()::execute));
+    }
+  }
+
+  private static void advance(Replica replica, Duration time) {
+    try {
+      Field tail = Replica.class.getDeclaredField("tail");
+      Field offset = EntryTail.class.getDeclaredField("logTimeMinusMonotonic");
+      tail.setAccessible(true);
+      offset.setAccessible(true);
+      offset.setLong(tail.get(replica), offset.getLong(tail.get(replica)) + time.toNanos());
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError(e.getMessage(), e);
     }
   }
 

@@ -33,6 +33,8 @@ class IgnoredOptionsTest {
   private static final Retention WEEK = Retention.ofAge(Duration.ofDays(7));
   private static final Retention MONTH = Retention.ofAge(Duration.ofDays(30));
 
+  private static final int NEVER_DAYS = 36_500;
+
   private final ErrorOutput output = new ErrorOutput();
   private TestCluster cluster = TestCluster.of(1, TestCluster.FAST);
 
@@ -88,16 +90,18 @@ class IgnoredOptionsTest {
         .satisfiesExactly(
             line -> assertThat(line).contains("maxProducers=50", "uses 10000"),
             line ->
-                assertThat(line).contains("producerExpiry=PT72H", "uses PT168H", "only be raised"));
+                assertThat(line)
+                    .contains("producerExpiry=PT72H", "uses PT876000H", "only be raised"));
   }
 
   @Test
-  void shouldRaiseTheProducerLimitsPermanentlyAndOnlyToExplicitValues() {
+  void shouldRaiseTheProducerLimitsPermanentlyAndTheExpiryToItsDefault() {
     restart("n1", fast().maxProducers(2).producerExpiry(Duration.ofDays(1)));
-    assertThat(settingsOf(restart("n1", fast()))).isEqualTo(settings(2, 1));
+    RaftLog unset = restart("n1", fast());
+    await().atMost(SOON).until(() -> settingsOf(unset).equals(settings(2, NEVER_DAYS)));
 
     RaftLog raised = restart("n1", fast().maxProducers(20));
-    await().atMost(SOON).until(() -> settingsOf(raised).equals(settings(20, 1)));
+    await().atMost(SOON).until(() -> settingsOf(raised).equals(settings(20, NEVER_DAYS)));
 
     RaftLog log = restart("n1", fast());
     for (int i = 0; i < 5; i++) {
@@ -109,13 +113,21 @@ class IgnoredOptionsTest {
   }
 
   @Test
-  void shouldRaiseTheProducerLimitsOfACreatedLog() {
-    restart("n1", fast());
-    create("mails", fast().maxProducers(20));
+  void shouldRaiseTheProducerLimitsOfACreatedLogOnAFollowerBeforeCompleting() {
+    cluster.close();
+    cluster = TestCluster.started(3, TestCluster.CALM);
+    LogOptions.Builder options =
+        TestCluster.calm().maxProducers(2).producerExpiry(Duration.ofDays(7));
+    NodeId leader = create("mails", options).status().leader().orElseThrow();
+    RaftLogNode follower = cluster.node(leader.value().equals("n1") ? "n2" : "n1");
 
-    RaftLog log = create("mails", fast().producerExpiry(Duration.ofDays(30)));
+    RaftLog log = get(follower.createLog("mails", LogOptions.builder().maxProducers(20).build()));
+    assertThat(settingsOf(log)).isEqualTo(settings(20, 7));
 
-    await().atMost(SOON).until(() -> settingsOf(log).equals(settings(20, 30)));
+    get(
+        follower.createLog(
+            "mails", LogOptions.builder().producerExpiry(Duration.ofDays(30)).build()));
+    assertThat(settingsOf(log)).isEqualTo(settings(20, 30));
     assertThat(warnings()).isEmpty();
   }
 

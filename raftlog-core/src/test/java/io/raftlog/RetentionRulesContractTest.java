@@ -10,9 +10,12 @@ import io.raftlog.internal.format.entry.RunKind;
 import io.raftlog.internal.handles.NodeLog;
 import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.shared.NodeInternals;
+import io.raftlog.internal.shared.ReplicaNotice;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -116,7 +119,7 @@ class RetentionRulesContractTest {
   }
 
   @Test
-  void shouldKeepWhatAFollowerKeepsUntilItsOptionIsRemoved() {
+  void shouldKeepWhatAFollowerKeepsUntilItsOptionIsShortened() {
     cluster.close();
     cluster = TestCluster.of(3, TestCluster.FAST);
     start("n1", SHORT);
@@ -130,8 +133,58 @@ class RetentionRulesContractTest {
     letRetentionRun("n1");
 
     assertThat(log.status().startOffset()).isZero();
-    restart("n3", null);
+    assertThat(notices("n1"))
+        .singleElement()
+        .asString()
+        .contains("because n3 keeps " + MONTH + ".");
+    restart("n3", SHORT);
     until(() -> log.status().startOffset() == 1);
+    assertThat(notices("n1")).isEmpty();
+  }
+
+  @Test
+  void shouldKeepEverythingForAVoterWithTheDefaultUntilARetentionIsStored() {
+    cluster.close();
+    cluster = TestCluster.of(3, TestCluster.FAST);
+    start("n1", SHORT);
+    start("n2", SHORT);
+    start("n3", null);
+    RaftLog log = cluster.log("n1");
+    lead("n1", LOG);
+    until(() -> log.retention().equals(Retention.FOREVER));
+
+    append(log);
+    letRetentionRun("n1");
+
+    assertThat(log.status().startOffset()).isZero();
+    assertThat(notices("n1"))
+        .singleElement()
+        .asString()
+        .contains("because n3 keeps everything by default.");
+    get(log.changeRetention(SHORT));
+    until(() -> log.status().startOffset() == 1);
+    assertThat(notices("n1")).isEmpty();
+  }
+
+  @Test
+  void shouldNotKeepRecordsForAVoterThatDoesNotDeclareTheLog() {
+    cluster.close();
+    cluster = TestCluster.of(3, TestCluster.FAST);
+    start("n1", SHORT);
+    start("n2", SHORT);
+    cluster.put("n3", cluster.builder("n3").log(CLOCK, options(SHORT)).start());
+    RaftLog log = cluster.log("n1");
+
+    long offset = append(log);
+
+    until(() -> log.status().startOffset() > offset);
+  }
+
+  private List<String> notices(String id) {
+    return NodeInternals.of(cluster.node(id)).notices().stream()
+        .filter(notice -> notice.kind() == ReplicaNotice.Kind.UNTRIMMED)
+        .map(ReplicaNotice::text)
+        .toList();
   }
 
   @Test
@@ -148,7 +201,28 @@ class RetentionRulesContractTest {
     restart("n1", null);
     create(MONTH);
 
-    assertThat(create(Retention.ofMaxBytes(1 << 20)).retention()).isEqualTo(MONTH);
+    assertThat(create(Retention.ofMaxBytes(1 << 20)).retention())
+        .isEqualTo(MONTH.withMinBytes(1 << 20));
+  }
+
+  @Test
+  void shouldLengthenTheStoredRetentionOfADeclaredLog() {
+    get(restart("n1", null).changeRetention(SHORT));
+
+    assertThat(get(cluster.node("n1").createLog(LOG, options(MONTH))).retention()).isEqualTo(MONTH);
+  }
+
+  @Test
+  void shouldKeepTheLongestOfConcurrentlyRequestedRetentions() {
+    restart("n1", null);
+    RaftLog log = create(SHORT);
+
+    Stream.of(MONTH, SHORT.withMinBytes(100), Retention.ofAge(Duration.ofDays(1)))
+        .map(retention -> cluster.node("n1").createLog("created", options(retention)))
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    assertThat(log.retention()).isEqualTo(MONTH.withMinBytes(100));
   }
 
   @Test

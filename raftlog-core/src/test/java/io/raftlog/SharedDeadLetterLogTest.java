@@ -105,7 +105,10 @@ class SharedDeadLetterLogTest {
 
   private static void appendOtherRecords(RaftLog log, int count) {
     for (int i = 0; i < count; i++) {
-      get(get(log.producer("other-" + i)).append(new byte[1]));
+      // In so small a table, the renewals of open producers would evict a new producer.
+      try (Producer producer = get(log.producer("other-" + i))) {
+        get(producer.append(new byte[1]));
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package io.raftlog.internal.handles;
 
 import io.raftlog.Producer;
 import io.raftlog.internal.format.entry.ClientNonces;
+import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.shared.BargingLock;
 import io.raftlog.internal.support.TaskTimer;
@@ -17,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the producers that are open on this node from expiring or being evicted. It checks them
- * four times per expiry period, and each time the number of new producers reaches an eighth of the
- * producer table. A producer that was idle between two checks renews its registration. Thread-safe.
+ * four times per expiry period or week, whichever is shorter, and each time the number of new
+ * producers reaches an eighth of the producer table. A producer that was idle between two checks
+ * renews its registration. Thread-safe.
  *
  * <p>Appends wait for a renewal to complete. A renewal is an ordinary registration, so all raftlog
  * versions compute the same producer table.
@@ -32,7 +34,7 @@ final class OpenProducers {
 
   /**
    * The open producers. The references are weak, so that a producer which the application drops
-   * without closing it is no longer renewed, and expires.
+   * without closing it is no longer renewed, and can be evicted.
    */
   private final Set<ProducerHandle> handles = Collections.newSetFromMap(new WeakHashMap<>());
 
@@ -50,7 +52,8 @@ final class OpenProducers {
     try {
       handles.add(handle);
       if (endChecks == null) {
-        long intervalNanos = Math.max(1, log.producerExpiryNanos() / CHECKS_PER_EXPIRY);
+        long periodNanos = Math.min(log.producerExpiryNanos(), LogSettings.LONG_IDLE_NANOS);
+        long intervalNanos = Math.max(1, periodNanos / CHECKS_PER_EXPIRY);
         if (log.isRemote()) {
           intervalNanos = Math.min(intervalNanos, ClientNonces.CHECK_NANOS);
         }

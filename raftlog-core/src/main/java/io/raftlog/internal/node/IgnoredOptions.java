@@ -106,11 +106,7 @@ final class IgnoredOptions {
     LogOption option = setting.option();
     LogSettings limits = log.settings();
     return switch (option) {
-      case RETENTION ->
-          // createLog lengthens the retention of a log that was created at runtime.
-          config.logId().equals(config.storageId())
-              ? log.retention()
-              : RetentionRules.lengthened(log.retention(), (Retention) wanted);
+      case RETENTION -> log.retention();
       case MAX_PRODUCERS -> Math.max(limits.maxProducers(), (Integer) wanted);
       case PRODUCER_EXPIRY ->
           Duration.ofNanos(Math.max(limits.producerExpiryNanos(), ((Duration) wanted).toNanos()));

@@ -7,6 +7,7 @@ import io.raftlog.ClusterBackup;
 import io.raftlog.LogOptions;
 import io.raftlog.Retention;
 import io.raftlog.internal.cluster.catalog.LogTemplate;
+import io.raftlog.internal.cluster.catalog.SampleCatalog;
 import io.raftlog.internal.format.entry.GoldenBytes;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import java.io.IOException;
@@ -33,7 +34,11 @@ class ManifestGoldenTest {
       new Manifest(
           "shop",
           List.of(
-              new Manifest.Log("journal", CHECKSUM, true, LogTemplate.ofBackup(OPTIONS)),
+              new Manifest.Log(
+                  "journal",
+                  CHECKSUM,
+                  true,
+                  SampleCatalog.asLastRelease(LogTemplate.ofBackup(OPTIONS))),
               new Manifest.Log("orders", CHECKSUM, false, null)),
           List.of("log audit is left out"));
 

@@ -73,7 +73,8 @@ class GossipGoldenTest {
     "UNREADABLE, 000a554e5245414441424c45",
     "COPYING, 0007434f5059494e47",
     "INDEXING, 0008494e444558494e47",
-    "STARVED, 000753544152564544"
+    "STARVED, 000753544152564544",
+    "UNTRIMMED, 0009554e5452494d4d4544"
   })
   void shouldPutNoticesBehindTheHealthAndSkipUnknownKinds(ReplicaNotice.Kind kind, String name) {
     GossipMessage message = answerWith(List.of(new ReplicaNotice(kind, "a", "b", 3, 4)));

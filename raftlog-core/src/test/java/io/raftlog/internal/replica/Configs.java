@@ -67,7 +67,7 @@ public final class Configs {
         cacheBytes,
         1 << 20,
         Retention.FOREVER,
-        false,
+        ReplicaConfig.RetentionOrigin.INITIAL,
         Compression.OFF,
         ReplicaConfig.MIN_COMPRESSED_BYTES,
         ReplicaConfig.RECENT_KEYS);

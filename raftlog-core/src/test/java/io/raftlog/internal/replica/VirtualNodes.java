@@ -148,7 +148,7 @@ final class VirtualNodes {
             before.cacheBytes(),
             before.checkpointBytes(),
             before.retention(),
-            before.isRetentionDeclared(),
+            before.retentionOrigin(),
             before.compression(),
             before.minCompressedBytes(),
             ReplicaConfig.RECENT_KEYS);

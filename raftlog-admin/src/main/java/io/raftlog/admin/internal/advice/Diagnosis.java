@@ -28,6 +28,7 @@ public final class Diagnosis {
     problems.addAll(Notices.unreadable(nodes));
     problems.addAll(Notices.blocked(nodes).stream().filter(f -> !problems.contains(f)).toList());
     List<Finding> warnings = new ArrayList<>(Notices.starved(nodes));
+    warnings.addAll(Notices.untrimmed(nodes));
     warnings.addAll(MissingStateMachines.warnings(nodes));
     warnings.addAll(MachineLine.warnings(nodes));
     warnings.addAll(GroupWarnings.of(groups, nodes));

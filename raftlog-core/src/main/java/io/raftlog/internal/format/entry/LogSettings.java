@@ -1,6 +1,7 @@
 package io.raftlog.internal.format.entry;
 
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The limits of the producer table. All replicas of a log must use the same limits, so that they
@@ -17,6 +18,15 @@ public record LogSettings(int maxProducers, long producerExpiryNanos) {
   /** The lowest valid limits, which raise no others. */
   public static final LogSettings LOWEST = new LogSettings(1, 1);
 
+  /** The expiry that stands for never, and the default. */
+  private static final long NEVER_NANOS = TimeUnit.DAYS.toNanos(36_500);
+
+  /**
+   * The idle time after which a quota may evict an id that never expires. It is also the expiry
+   * that the last release stored by default.
+   */
+  public static final long LONG_IDLE_NANOS = TimeUnit.DAYS.toNanos(7);
+
   /** Checks the values, which may come from another node. */
   public LogSettings {
     if (maxProducers < 1 || producerExpiryNanos < 1) {
@@ -26,6 +36,15 @@ public record LogSettings(int maxProducers, long producerExpiryNanos) {
               + " producerExpiryNanos="
               + producerExpiryNanos);
     }
+  }
+
+  /**
+   * Returns the idle time after which a quota may evict any id. An explicit expiry promises its
+   * time, so the id stays until it expires.
+   */
+  public long longIdleNanos() {
+    boolean expires = producerExpiryNanos < NEVER_NANOS;
+    return expires ? producerExpiryNanos : LONG_IDLE_NANOS;
   }
 
   /** Returns the higher value of each limit. */

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     either
  * @param isReluctant on success, whether the sender should lead only when no other node can
  * @param retention the retention that the sender's options set explicitly, or null
+ * @param isUndeclared whether the sender runs the log only because other members declare it
  */
 public record AppendResponse(
     long term,
@@ -34,7 +35,8 @@ public record AppendResponse(
     boolean wantsCommit,
     boolean isDeferrable,
     boolean isReluctant,
-    @Nullable Retention retention)
+    @Nullable Retention retention,
+    boolean isUndeclared)
     implements RaftMessage {
 
   /** Creates a response with {@code isReluctant} set to false, and without a retention. */
@@ -61,7 +63,8 @@ public record AppendResponse(
         wantsCommit,
         isDeferrable,
         false,
-        null);
+        null,
+        false);
   }
 
   /**
@@ -87,7 +90,8 @@ public record AppendResponse(
         wantsCommit,
         isIdle && !wantsCommit,
         isReluctant,
-        null);
+        null,
+        false);
   }
 
   /**
@@ -114,8 +118,8 @@ public record AppendResponse(
     return new AppendResponse(term, 0, false, 0, 0, 0, 0, 0, wantsCommit, false);
   }
 
-  /** Returns a copy with the sender's retention. */
-  public AppendResponse with(Retention declared) {
+  /** Returns a copy with the sender's report of its retention. */
+  public AppendResponse with(@Nullable Retention declared, boolean isLogUndeclared) {
     return new AppendResponse(
         term,
         requestId,
@@ -128,7 +132,8 @@ public record AppendResponse(
         wantsCommit,
         isDeferrable,
         isReluctant,
-        declared);
+        declared,
+        isLogUndeclared);
   }
 
   @Override

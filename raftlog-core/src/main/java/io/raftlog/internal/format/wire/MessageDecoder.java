@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftlog.NodeId;
 import io.raftlog.Retention;
 import io.raftlog.internal.format.entry.EntryLayout;
+import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.format.entry.ProducerId;
@@ -139,7 +140,8 @@ final class MessageDecoder {
         wire.getWantsCommit(),
         wire.getDeferrable(),
         wire.getReluctant(),
-        wire.hasRetention() ? retention(wire.getRetention()) : null);
+        wire.hasRetention() ? retention(wire.getRetention()) : null,
+        wire.getUndeclared());
   }
 
   private static Retention retention(Header.Retention wire) {
@@ -241,7 +243,10 @@ final class MessageDecoder {
     try {
       return new TrimRequest(
           natural("term", wire.getTerm()),
-          TrimState.decode(wire.getWanted().asReadOnlyByteBuffer()));
+          TrimState.decode(wire.getWanted().asReadOnlyByteBuffer()),
+          new LogSettings(
+              (int) Math.max(1, natural("max_producers", wire.getMaxProducers())),
+              Math.max(1, natural("producer_expiry_nanos", wire.getProducerExpiryNanos()))));
     } catch (MalformedEntryException e) {
       throw new MalformedFrameException("wanted is " + e.getMessage(), e);
     }

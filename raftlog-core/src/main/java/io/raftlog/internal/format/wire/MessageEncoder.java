@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftlog.NodeId;
 import io.raftlog.Retention;
+import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.message.AppendRequest;
 import io.raftlog.internal.format.message.AppendResponse;
@@ -124,6 +125,7 @@ final class MessageEncoder {
               .setMaxBytes(size(retention.maxBytes())));
     }
     return wire.setTerm(message.term())
+        .setUndeclared(message.isUndeclared())
         .setRequestId(message.requestId())
         .setSuccess(message.success())
         .setMatchIndex(message.matchIndex())
@@ -220,8 +222,13 @@ final class MessageEncoder {
   }
 
   private static Header.TrimRequest trimRequest(TrimRequest message) {
-    return Header.TrimRequest.newBuilder()
-        .setTerm(message.term())
+    Header.TrimRequest.Builder wire = Header.TrimRequest.newBuilder();
+    LogSettings settings = message.minSettings();
+    if (!settings.equals(LogSettings.LOWEST)) {
+      wire.setMaxProducers(settings.maxProducers())
+          .setProducerExpiryNanos(settings.producerExpiryNanos());
+    }
+    return wire.setTerm(message.term())
         .setWanted(ByteString.copyFrom(message.wanted().encode()))
         .build();
   }

@@ -63,12 +63,15 @@ public record RetentionRules(List<Retention> retentions, long maxBytes) {
 
   /**
    * Returns a retention that keeps whatever either retention keeps, up to the maximum size of
-   * {@code current}. Returns {@code current} if the result would lift the limits of both.
+   * {@code current}. If {@code wanted} keeps as much as fits into a smaller size, that size becomes
+   * a minimum, so that two limits never add up to no limit.
    */
   public static Retention lengthened(Retention current, Retention wanted) {
-    return isAgeless(wanted) && wanted.hasMaxBytes() && !current.hasMaxBytes()
-        ? current
-        : longest(current, wanted, current.maxBytes());
+    Retention bounded =
+        isAgeless(wanted) && wanted.maxBytes() < current.maxBytes()
+            ? Retention.ofMinBytes(wanted.maxBytes()).withHeldBytes(0)
+            : wanted;
+    return longest(current, bounded, current.maxBytes());
   }
 
   private static Retention longest(Retention one, Retention other, long maxBytes) {

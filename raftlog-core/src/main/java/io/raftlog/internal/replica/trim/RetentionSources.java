@@ -5,19 +5,23 @@ import io.raftlog.Retention;
 import io.raftlog.internal.format.entry.Member;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.message.AppendResponse;
 import io.raftlog.internal.raft.RaftCore;
 import io.raftlog.internal.replica.log.Mark;
 import io.raftlog.internal.replica.log.ReplicaParts;
 import io.raftlog.internal.replica.log.ReplicatedTables;
 import io.raftlog.internal.replica.log.SparseIndex;
 import io.raftlog.internal.replica.port.ReplicaConfig;
+import io.raftlog.internal.replica.port.ReplicaConfig.RetentionOrigin;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.shared.SuggestedCommand;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -26,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects everything that decides what a log keeps: the stored retention, the retentions that the
  * voters declare, a decider's marker, and the needs of a queue. Owned by the loop thread; any
- * thread may call {@link #rules} and {@link #checkChange}.
+ * thread may call {@link #rules}, {@link #checkChange} and {@link #disagreement}.
+ *
+ * <p>A voter that declares the log without a retention keeps everything, unless the log has a
+ * stored retention. Otherwise one canary could delete what the other members keep by default.
  *
  * <p>A follower reports its declared retention in each append response. The leader remembers the
  * reports for its term, so a voter that restarts does not lose its records meanwhile. A new leader
@@ -36,15 +43,26 @@ final class RetentionSources {
   /** How many election timeouts a new leader waits for a silent voter. */
   private static final int AWAITED_TIMEOUTS = 2;
 
+  /**
+   * What a member says about its retention.
+   *
+   * @param retention the retention that its builder sets, or null
+   * @param isUndeclared whether its builder lacks the log
+   */
+  private record Report(@Nullable Retention retention, boolean isUndeclared) {}
+
   private final ReplicaParts parts;
   private final ReplicaConfig config;
   private final RaftCore core;
 
   /** The report of each peer that has responded in {@link #term}. */
-  private final Map<NodeId, Optional<Retention>> reports = new HashMap<>();
+  private final Map<NodeId, Report> reports = new HashMap<>();
 
-  /** The declared retentions of this node and, on the leader, of the voters; sorted by node. */
-  private volatile Map<NodeId, Retention> declared = Map.of();
+  /**
+   * The retentions of this node and, on the leader, of the voters; sorted by node. A value is empty
+   * if the node sets no retention. Nodes that do not declare the log are left out.
+   */
+  private volatile Map<NodeId, Optional<Retention>> declared = Map.of();
 
   /** The term that this replica leads, or 0. */
   private long term;
@@ -80,9 +98,9 @@ final class RetentionSources {
   }
 
   /** Records the retention in an append response of the current term. Returns whether it is new. */
-  boolean onReport(NodeId peer, @Nullable Retention retention, long nowNanos) {
+  boolean onReport(NodeId peer, AppendResponse response, long nowNanos) {
     refresh(nowNanos);
-    Optional<Retention> report = Optional.ofNullable(retention);
+    Report report = new Report(response.retention(), response.isUndeclared());
     if (term == 0 || report.equals(reports.put(peer, report))) {
       return false;
     }
@@ -92,13 +110,15 @@ final class RetentionSources {
 
   private void publish() {
     membership = core.membership();
-    Map<NodeId, Retention> all = new TreeMap<>();
+    Map<NodeId, Optional<Retention>> all = new TreeMap<>();
     for (NodeId voter : voters()) {
-      reports.getOrDefault(voter, Optional.empty()).ifPresent(kept -> all.put(voter, kept));
+      Report report = reports.get(voter);
+      if (report != null && !report.isUndeclared()) {
+        all.put(voter, Optional.ofNullable(report.retention()));
+      }
     }
-    Retention own = config.declaredRetention();
-    if (own != null) {
-      all.put(config.core().self(), own);
+    if (config.retentionOrigin() != RetentionOrigin.NONE) {
+      all.put(config.core().self(), Optional.ofNullable(config.declaredRetention()));
     }
     declared = Collections.unmodifiableMap(all);
   }
@@ -130,25 +150,64 @@ final class RetentionSources {
 
   /** Returns the rules for a log with the given stored retention, start and subscriptions. */
   RetentionRules rules(@Nullable Retention stored, long startOffset, PositionTable positions) {
-    if (isEventStore(startOffset, positions)) {
+    Retention ofLog = storedOrInitial(stored);
+    Collection<Optional<Retention>> ofVoters = declared.values();
+    boolean keepsByDefault = ofLog == null && ofVoters.contains(Optional.empty());
+    if (keepsByDefault || isEventStore(startOffset, positions)) {
       return RetentionRules.KEEP_ALL;
     }
-    List<Retention> retentions = new ArrayList<>();
-    Retention ofLog = storedOrInitial(stored);
-    if (ofLog != null) {
-      retentions.add(ofLog);
-    }
-    declared.values().stream().filter(each -> !retentions.contains(each)).forEach(retentions::add);
+    List<Retention> retentions =
+        Stream.concat(Stream.ofNullable(ofLog), ofVoters.stream().flatMap(Optional::stream))
+            .distinct()
+            .toList();
     return retentions.isEmpty()
         ? RetentionRules.KEEP_ALL
         : new RetentionRules(retentions, ofLog == null ? Long.MAX_VALUE : ofLog.maxBytes());
   }
 
   /** The options of a log that was created at runtime count as its first stored retention. */
-  private @Nullable Retention storedOrInitial(@Nullable Retention stored) {
+  @Nullable Retention storedOrInitial(@Nullable Retention stored) {
     boolean hasInitial =
-        !config.isRetentionDeclared() && !config.retention().equals(Retention.FOREVER);
+        config.retentionOrigin() == RetentionOrigin.INITIAL
+            && !config.retention().equals(Retention.FOREVER);
     return stored == null && hasInitial ? config.retention() : stored;
+  }
+
+  /**
+   * Names the voters that keep records which the log would otherwise delete, because their options
+   * differ from another voter's. Empty on a follower, which knows only its own options.
+   */
+  Optional<String> disagreement() {
+    Map<NodeId, Optional<Retention>> voters = declared;
+    ReplicatedTables tables = parts.applier().tables();
+    if (voters.values().stream().distinct().count() < 2
+        || isEventStore(tables.trim().startOffset(), tables.positions())) {
+      return Optional.empty();
+    }
+    Retention stored = tables.trim().retention();
+    Retention ifUnset = Objects.requireNonNullElse(stored, Retention.FOREVER);
+    List<Retention> all = voters.values().stream().map(own -> own.orElse(ifUnset)).toList();
+    List<String> keepers = new ArrayList<>();
+    voters.forEach(
+        (voter, own) -> {
+          Retention kept = own.orElse(ifUnset);
+          if (all.stream().anyMatch(other -> keepsMore(kept, other))
+              && (stored == null || RetentionRules.isShorter(stored, kept))) {
+            keepers.add(
+                own.isEmpty() || kept.equals(Retention.FOREVER)
+                    ? "%s keeps everything%s".formatted(voter, own.isEmpty() ? " by default" : "")
+                    : "%s keeps %s".formatted(voter, kept));
+          }
+        });
+    return keepers.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "does not trim what some members would delete, because %s. Configure the same retention on all members. The retention of a stopped member counts until the next election"
+                .formatted(String.join(", and ", keepers)));
+  }
+
+  private static boolean keepsMore(Retention kept, Retention other) {
+    return RetentionRules.isShorter(other, kept) || other.maxBytes() < kept.maxBytes();
   }
 
   private static boolean isEventStore(long startOffset, PositionTable positions) {
@@ -211,7 +270,8 @@ final class RetentionSources {
       return;
     }
     declared.forEach(
-        (voter, kept) -> {
+        (voter, own) -> {
+          Retention kept = own.orElse(wanted);
           if (RetentionRules.isShorter(wanted, kept) || holdsLess(wanted, kept)) {
             throw new IllegalStateException(
                 "log %s: the retention was not changed to %s, because member %s is configured to keep more: %s. Change the option on all members. To free disk space now, set a maximum size or trim the log"

@@ -161,7 +161,7 @@ class CatalogGoldenTest {
   @ParameterizedTest
   @MethodSource("templates")
   void shouldWriteAndReadTheGoldenTemplate(String file, LogOptions options) {
-    LogTemplate template = SampleCatalog.template(options);
+    LogTemplate template = SampleCatalog.asLastRelease(SampleCatalog.template(options));
 
     GoldenBytes.assertGolden(file, Fields.encode(template::write), WHEN_CHANGED);
     LogTemplate read = Fields.decode(golden(file), LogTemplate::read);

@@ -50,6 +50,19 @@ public final class SampleCatalog {
         .producerExpiry(Duration.ofHours(14));
   }
 
+  /** Returns the template as the last release stored it, whose default expiry was a week. */
+  public static LogTemplate asLastRelease(LogTemplate template) {
+    Membership founders = template.founders();
+    LogSettings settings = founders.settings();
+    if (settings.producerExpiryNanos() != LogOptions.DEFAULT_PRODUCER_EXPIRY.toNanos()) {
+      return template;
+    }
+    LogSettings week = new LogSettings(settings.maxProducers(), Duration.ofDays(7).toNanos());
+    return new LogTemplate(
+        template.values(),
+        new Membership(founders.voters(), List.of(), week, founders.planVersion()));
+  }
+
   static LogTemplate template(LogOptions options) {
     List<Member> voters = List.of(new Member(N1, INCARNATION_1), new Member(N2, INCARNATION_2));
     return LogTemplate.of(options, new Membership(voters, List.of(), new LogSettings(1, 1), 2));

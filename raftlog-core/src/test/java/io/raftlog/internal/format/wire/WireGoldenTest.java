@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlog.NodeId;
 import io.raftlog.Retention;
 import io.raftlog.internal.format.entry.GoldenBytes;
+import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.TrimState;
 import io.raftlog.internal.format.message.AppendRequest;
@@ -103,7 +104,15 @@ class WireGoldenTest {
   void shouldWriteAndReadTheGoldenBytesOfADeclaredRetention() {
     AppendResponse response = AppendResponse.matched(7, 300, 1010, false, false, false);
     Retention retention = new Retention(Duration.ofNanos(4), 5, 6, Long.MAX_VALUE);
-    assertGolden("wire/append_response_retention", bootstrapped(response.with(retention)));
+    assertGolden("wire/append_response_retention", bootstrapped(response.with(retention, false)));
+    assertGolden("wire/append_response_undeclared", bootstrapped(response.with(null, true)));
+  }
+
+  @Test
+  void shouldWriteAndReadTheGoldenBytesOfRaisedProducerLimits() {
+    assertGolden(
+        "wire/trim_request_limits",
+        bootstrapped(new TrimRequest(7, TrimState.NONE, new LogSettings(8, 9))));
   }
 
   @Test

@@ -142,7 +142,7 @@ final class VirtualCluster {
                 1 << 20,
                 1 << 20,
                 retention,
-                false,
+                ReplicaConfig.RetentionOrigin.INITIAL,
                 Compression.AUTO,
                 ReplicaConfig.MIN_COMPRESSED_BYTES,
                 ReplicaConfig.RECENT_KEYS);

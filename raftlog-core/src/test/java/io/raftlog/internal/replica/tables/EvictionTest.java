@@ -2,6 +2,7 @@ package io.raftlog.internal.replica.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.LogOptions;
 import io.raftlog.internal.format.entry.ClientNonces;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.LogSettings;
@@ -48,6 +49,23 @@ class EvictionTest {
     selected.forEach(table::evict);
 
     assertThat(table.ids()).map(ProducerId::toString).containsOnly("reopened", "continued");
+    assertThat(table.evictable()).isEmpty();
+  }
+
+  @Test
+  void shouldOfferAnyIdAfterSevenIdleDaysUnlessAnExpiryIsSet() {
+    register("of a member", 7);
+    append("explicit");
+    table.limitTo(new LogSettings(10, LogOptions.DEFAULT_PRODUCER_EXPIRY.toNanos()));
+    table.advanceTo(LogSettings.LONG_IDLE_NANOS - 1, ++index);
+    assertThat(table.evictable()).isEmpty();
+
+    table.advanceTo(LogSettings.LONG_IDLE_NANOS, ++index);
+    assertThat(table.evictable())
+        .map(run -> run.producer().toString())
+        .containsExactly("of a member", "explicit");
+
+    table.limitTo(new LogSettings(10, 2 * LogSettings.LONG_IDLE_NANOS));
     assertThat(table.evictable()).isEmpty();
   }
 

@@ -16,6 +16,27 @@ class RetentionRulesTest {
   private static final int ENTRIES = 50_000;
 
   @Test
+  void shouldLengthenWithoutLiftingAMaximumSize() {
+    Retention day = Retention.ofAge(Duration.ofDays(1));
+    Retention week = Retention.ofAge(Duration.ofDays(7));
+    Retention[][] currentWantedAndResult = {
+      {day, week, week},
+      {week, day, week},
+      {day.withMaxBytes(50), week.withMaxBytes(90), week.withMaxBytes(50)},
+      {day, Retention.ofMaxBytes(20), day.withMinBytes(20)},
+      {day.withMaxBytes(50), Retention.ofMaxBytes(20), day.withMinBytes(20).withMaxBytes(50)},
+      {day.withMaxBytes(50), Retention.ofMaxBytes(90), Retention.ofMaxBytes(50)},
+      {Retention.ofMaxBytes(50), Retention.FOREVER, Retention.ofMaxBytes(50)},
+      {Retention.FOREVER, Retention.ofMaxBytes(20), Retention.FOREVER}
+    };
+
+    for (Retention[] row : currentWantedAndResult) {
+      assertThat(RetentionRules.lengthened(row[0], row[1])).isEqualTo(row[2]);
+      assertThat(RetentionRules.lengthened(row[2], row[1])).isEqualTo(row[2]);
+    }
+  }
+
+  @Test
   void shouldRetainTheConfiguredAmountAndAtMostASixteenthMore() {
     // given: one record per entry, with bursts, pauses and widely varying sizes
     SplittableRandom random = new SplittableRandom(1);

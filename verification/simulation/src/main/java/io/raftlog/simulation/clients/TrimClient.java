@@ -2,11 +2,15 @@ package io.raftlog.simulation.clients;
 
 import io.raftlog.RaftLogException;
 import io.raftlog.Retention;
+import io.raftlog.internal.format.entry.LogSettings;
+import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.replica.Replica;
+import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.LogImage;
 import io.raftlog.simulation.cluster.ReplicaProcess;
 import io.raftlog.simulation.cluster.SeededRandom;
+import io.raftlog.simulation.cluster.Settings;
 import io.raftlog.simulation.cluster.TrimSettings;
 import io.raftlog.simulation.cluster.World;
 import io.raftlog.spi.StorageException;
@@ -15,7 +19,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/** Trims a log manually, changes its retention and awaits deletions, through any node. */
+/**
+ * Trims a log manually, changes its retention and producer limits, and awaits deletions, through
+ * any node.
+ */
 final class TrimClient {
   private static final String RULE = "AcknowledgedTrimIsThere";
 
@@ -87,7 +94,32 @@ final class TrimClient {
           // Only sometimes, because a waiting erasure hastens the checkpoint.
           if (offset % 4 == 0) {
             awaitDeletion(process, offset);
+          } else if (offset % 8 == 1) {
+            raiseLimits(process, (int) offset);
           }
+        });
+  }
+
+  private void raiseLimits(ReplicaProcess process, int addedProducers) {
+    if (!world.settings.replica().log().equals(Settings.FORGETS_NOBODY)) {
+      return; // The models of eviction assume fixed limits.
+    }
+    Replica replica = process.replica(log.logId());
+    int wanted = Settings.FORGETS_NOBODY.maxProducers() + addedProducers;
+    await(
+        process,
+        replica.trims().raiseSettings(new LogSettings(wanted, 1), process.nowNanos()),
+        start -> {
+          Membership members = replica.members().committed();
+          if (members != null && members.settings().maxProducers() >= wanted) {
+            world.counters.add("client.limits.raised");
+            return;
+          }
+          // While a member is silent, the leader might run the last release.
+          Violation.unless(
+              replica.members().levels().lowest() < FeatureLevels.OWN,
+              RULE,
+              () -> "maxProducers " + wanted + " is not in " + members);
         });
   }
 
@@ -135,6 +167,14 @@ final class TrimClient {
   private void changeRetention(ReplicaProcess process) {
     Retention retention =
         random.chance(0.1) ? Retention.FOREVER : TrimSettings.drawRetention(random);
+    if (retention.minBytes() % 4 == 1) {
+      model.calledToLengthen(retention);
+      await(
+          process,
+          process.replica(log.logId()).trims().lengthenRetention(retention, process.nowNanos()),
+          start -> {});
+      return;
+    }
     model.called(retention);
     world.trace("retain", process.session(), retention.minBytes(), retention::toString);
     await(

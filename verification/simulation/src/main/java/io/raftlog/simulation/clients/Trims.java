@@ -11,6 +11,8 @@ import io.raftlog.internal.format.entry.RunCursor;
 import io.raftlog.internal.format.entry.TrimState;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.Mark;
+import io.raftlog.internal.replica.port.ReplicaConfig.RetentionOrigin;
+import io.raftlog.internal.replica.trim.RetentionRules;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.Counters;
 import io.raftlog.simulation.cluster.TrimSettings;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A model of retention, exact to the entry. Checks that a committed log trims no record that its
@@ -54,6 +57,7 @@ final class Trims {
   private final Map<Long, Long> calledOffsets = new HashMap<>();
 
   private final Set<Retention> calledRetentions = new HashSet<>();
+  private final Set<Retention> calledMinimums = new HashSet<>();
 
   Trims(CommittedLog committed, TrimSettings settings) {
     this.committed = committed;
@@ -66,6 +70,10 @@ final class Trims {
 
   void called(Retention retention) {
     calledRetentions.add(retention);
+  }
+
+  void calledToLengthen(Retention minimum) {
+    calledMinimums.add(minimum);
   }
 
   /** Checks and counts all trim entries. */
@@ -116,8 +124,13 @@ final class Trims {
     Violation.unless(start >= before.startOffset(), RULE, () -> trim + " follows " + before);
     if (!Objects.equals(trim.retention(), before.retention())) {
       counters.add("log.retentionChanges");
-      Violation.unless(
-          calledRetentions.contains(trim.retention()), RULE, () -> "no client asked for " + trim);
+      if (!calledRetentions.contains(trim.retention())) {
+        counters.add("log.retentionLengthenings");
+        Violation.unless(
+            isLengthening(before.retention(), trim.retention()),
+            RULE,
+            () -> "no client asked for " + trim + " after " + before);
+      }
     }
     if (start == before.startOffset()) {
       return;
@@ -136,7 +149,10 @@ final class Trims {
             "entry " + index + " trims before " + start + " under " + stored + " with " + readers);
     List<NodeId> objecting =
         ofTerm.get(ofTerm.size() - 1).voterIds().stream()
-            .filter(voter -> settings.declaredBy(voter).filter(keeps).isPresent())
+            .filter(
+                voter ->
+                    settings.declaredBy(voter).filter(keeps).isPresent()
+                        || (stored == null && settings.originOn(voter) == RetentionOrigin.INITIAL))
             .toList();
     Violation.unless(
         ofTerm.stream().anyMatch(members -> hasMajorityWithout(members.voterIds(), objecting)),
@@ -145,6 +161,13 @@ final class Trims {
             "entry %s trims before %s, but %s keep more under %s with %s"
                 .formatted(index, start, objecting, settings, readers));
     counters.add("log.retentionMix." + settings.mix());
+  }
+
+  /** Whether a call lengthens exactly the previous retention to the next. */
+  private boolean isLengthening(@Nullable Retention previous, @Nullable Retention next) {
+    return previous != null
+        && calledMinimums.stream()
+            .anyMatch(minimum -> RetentionRules.lengthened(previous, minimum).equals(next));
   }
 
   private static boolean hasMajorityWithout(List<NodeId> voters, List<NodeId> objecting) {
