@@ -273,7 +273,7 @@ class ConsumeContractTest {
             .count();
     soon(() -> handled.size() >= ofOtherSlices);
     blocked.close();
-    get(blocked.ended());
+    get(blocked.stopped());
     List<Long> unhandled = range(0, 60).stream().filter(each -> !handled.contains(each)).toList();
     handled.clear();
 

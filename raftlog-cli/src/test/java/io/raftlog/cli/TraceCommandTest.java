@@ -156,7 +156,7 @@ class TraceCommandTest extends OrdersNodeTest {
     until(() -> feed.status().state() == ConsumerStatus.State.BLOCKED);
     orders.skip("mails", 0).join();
     feed.close();
-    feed.ended().join();
+    feed.stopped().join();
     orders.removeSubscription("mails").join();
 
     isFixed = true;
