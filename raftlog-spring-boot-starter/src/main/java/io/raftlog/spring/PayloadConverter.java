@@ -16,11 +16,14 @@ import org.jspecify.annotations.Nullable;
  * ways:
  *
  * <ul>
- *   <li>It rejects a class whose JSON would lose a field, or an enum in which two constants have
- *       the same JSON. The check covers the declared types of all properties, whatever their
- *       values. A field that is {@code transient} or has {@code JsonIgnore} is left out.
+ *   <li>It rejects a class whose JSON would lose a field or the subclass in a field of an abstract
+ *       type, and an enum in which two constants have the same JSON. The check covers the declared
+ *       types of all properties, whatever their values. A field that is {@code transient} or has
+ *       {@code JsonIgnore} is left out.
  *   <li>An {@code OffsetDateTime} keeps its offset, and a {@code ZonedDateTime} keeps its zone.
- *       Both are written as text.
+ *       Both are written as text. Only a time with a pattern is written in the mapper's time zone.
+ *   <li>It rejects a payload in which a field seems to have been renamed, or whose number a field
+ *       cannot hold exactly.
  *   <li>A final field with a getter is restored, even if it has an initializer.
  *   <li>An absent field keeps its initial value, even if Jackson 3 prefers an unannotated
  *       constructor with arguments to the one without.

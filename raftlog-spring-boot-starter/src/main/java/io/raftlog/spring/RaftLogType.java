@@ -16,9 +16,9 @@ import java.lang.annotation.Target;
  * {@link RaftLogListener.UnknownTypes} for types that no listener accepts.
  *
  * <p>Classes that are views of one event get the same explicit name. A parameter such as {@code
- * Envelope<Paid>} is rejected, because the header names only {@code Envelope}. Use a class without
- * type parameters, or {@code Envelope<Event>} with {@code JsonTypeInfo} on the interface {@code
- * Event}. If the log has no other content, you may annotate {@code Envelope} instead.
+ * Envelope<Paid>} is rejected, because the header names only {@code Envelope}, even with this
+ * annotation. Use a class without type parameters, or {@code Envelope<Event>} with {@code
+ * JsonTypeInfo} on the interface {@code Event}.
  *
  * <p>A listener can ignore records whose name it does not accept, so replace an inherited name such
  * as {@code transfer} in separate releases:

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import java.util.List;
@@ -33,7 +34,11 @@ class AmbiguousTypeNamesTest {
 
   record Paid(long cents) {}
 
-  record Refunded(long cents) {}
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+  interface Event {}
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+  static class Payment {}
 
   record Envelope<T>(T content) {}
 
@@ -63,13 +68,12 @@ class AmbiguousTypeNamesTest {
   void shouldRejectAListenerForTheContentOfAGenericClass(TestCluster cluster) {
     assertRejected(cluster, new Listener<Envelope<Paid>>() {}, "would be read as Paid");
     assertRejected(cluster, new Listener<Envelope<List<Paid>>>() {}, "would be read as Paid");
+    assertRejected(cluster, new Listener<Letter<Paid>>() {}, "would be read as Paid");
     assertRejected(cluster, new Listener<Optional<Paid>>() {}, "without Optional");
   }
 
   @Test
   void shouldRejectTwoContentsOfOneGenericClass(TestCluster cluster) {
-    assertRejected(
-        cluster, new TwoListeners<Letter<Paid>, Letter<Refunded>>() {}, "stands for both");
     assertRejected(
         cluster,
         new TwoListeners<Envelope<String>, Envelope<Long>>() {},
@@ -92,7 +96,8 @@ class AmbiguousTypeNamesTest {
     for (Object bean :
         List.of(
             new TwoListeners<Order.Created, CreatedView>() {},
-            new TwoListeners<Letter<Paid>, Credit>() {},
+            new TwoListeners<Letter<Event>, Credit>() {},
+            new TwoListeners<Envelope<Payment>, Credit>() {},
             new TwoListeners<List<Paid>, Optional<Object>>() {})) {
       try (var context = Contexts.on(cluster.leader("test"), bean)) {
         assertThat(context.getBean(RaftLogListeners.class).statuses()).hasSize(2);

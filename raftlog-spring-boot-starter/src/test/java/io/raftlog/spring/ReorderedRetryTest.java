@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
-/** Retries values whose sets and maps have another order, as they can on another instance. */
+/** Retries values whose bytes differ, as they can on another instance or in another release. */
 @Tag("slow")
 class ReorderedRetryTest {
   /** Compares only its id, as an entity does. */
@@ -44,6 +44,12 @@ class ReorderedRetryTest {
   }
 
   record Basket(Set<Item> items) {}
+
+  @RaftLogType("order")
+  record EarlierOrder(String item) {}
+
+  @RaftLogType("order")
+  record Order(String item, String note, int discount) {}
 
   record Gift(Set<Item> items) {}
 
@@ -119,12 +125,15 @@ class ReorderedRetryTest {
             "normalized field",
             new Labelled().with(set(TEA, CUP)),
             new Labelled().with(set(CUP, TEA))),
+        argumentSet("added field", new EarlierOrder("tea"), new Order("tea", null, 0)),
+        argumentSet("removed field", new Order("tea", null, 0), new EarlierOrder("tea")),
         argumentSet("map as the value", map("S", 1, "M", 2), map("M", 2, "S", 1)));
   }
 
   static Stream<Arguments> otherValues() {
     Basket swappedPrices = new Basket(set(new Item("tea", 21), new Item("cup", 12)));
     return Stream.of(
+        argumentSet("field of a later release", new Order("tea", null, 5), new EarlierOrder("tea")),
         argumentSet("price", TEA, new Item("tea", 21)),
         argumentSet("prices in a set", new Basket(set(TEA, CUP)), swappedPrices),
         argumentSet("counts", new Sizes(map("S", 1, "M", 2)), new Sizes(map("S", 2, "M", 1))),

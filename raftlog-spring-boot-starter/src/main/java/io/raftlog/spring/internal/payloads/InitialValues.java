@@ -23,6 +23,7 @@ import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.ValueInstantiator;
 import tools.jackson.databind.deser.bean.PropertyValueBuffer;
 import tools.jackson.databind.deser.std.StdValueInstantiator;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.introspect.PotentialCreator;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
@@ -44,9 +45,29 @@ final class InitialValues extends ValueDeserializerModifier {
   /** Writes sample objects, to find out what the application's mapper leaves out. */
   private final JsonMapper sampler;
 
+  private final Mapper application;
+
   InitialValues(JsonMapper application) {
+    this.application = new Jackson3(application);
     SimpleModule module = new SimpleModule("Samples").setSerializerModifier(new Samples());
     sampler = application.rebuild().addModule(module).build();
+  }
+
+  /** Leaves a final field to the constructor if Jackson cannot create its value. */
+  @Override
+  public List<BeanPropertyDefinition> updateProperties(
+      DeserializationConfig config,
+      BeanDescription.Supplier bean,
+      List<BeanPropertyDefinition> properties) {
+    return properties.stream().filter(each -> !isDerived(each)).toList();
+  }
+
+  private boolean isDerived(BeanPropertyDefinition property) {
+    return property.hasField()
+        && property.getField().equals(property.getMutator())
+        && !property.isExplicitlyIncluded()
+        && Modifier.isFinal(property.getField().getModifiers())
+        && application.probe(property.getRawPrimaryType()).defect() != null;
   }
 
   @Override

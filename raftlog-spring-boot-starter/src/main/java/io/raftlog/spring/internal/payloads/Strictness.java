@@ -8,6 +8,8 @@ import org.springframework.core.env.StandardEnvironment;
 
 /** The checks that the application has explicitly enabled in Spring's Jackson properties. */
 record Strictness(boolean rejectsExtraFields, boolean rejectsAbsentPrimitives) {
+  static final Strictness ALL = new Strictness(true, true);
+
   static Strictness of(BeanFactory beans, String... prefixes) {
     Binder binder =
         Binder.get(beans.getBeanProvider(Environment.class).getIfUnique(StandardEnvironment::new));

@@ -20,21 +20,24 @@ import io.raftlog.spring.PayloadConverter;
 import java.beans.ConstructorProperties;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.core.ParameterizedTypeReference;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /** Checks that a value is read as it was written, or that its class is rejected. */
 @ParameterizedClass
@@ -46,6 +49,12 @@ class StoredValuesTest {
   record Formatted(
       @JsonFormat(pattern = "dd.MM.yyyy HH:mmXXX") ZonedDateTime patterned,
       @JsonFormat(without = JsonFormat.Feature.WRITE_DATES_WITH_ZONE_ID) ZonedDateTime plain) {}
+
+  record Patterned(
+      @JsonFormat(pattern = "yyyy-MM-dd HH:mm") Instant instant,
+      @JsonFormat(pattern = "yyyy-MM-dd HH:mm") OffsetDateTime offset,
+      @JsonFormat(pattern = "yyyy-MM-dd HH:mm") ZonedDateTime zoned,
+      @JsonFormat(pattern = "yyyy-MM-dd HH:mm", timezone = "UTC") Instant ownZone) {}
 
   static class NoGetters {
     private long cents = 4711;
@@ -209,7 +218,13 @@ class StoredValuesTest {
     }
   }
 
-  record Amount(long cents) {}
+  interface Price {}
+
+  record Amount(long cents) implements Price {}
+
+  record Offer(Price price) {}
+
+  record Measured(float ratio, double total) {}
 
   record Note(String id, String text) {}
 
@@ -281,17 +296,73 @@ class StoredValuesTest {
 
   private static final String CUT_EMOJI = "a\uD83Db";
 
+  private final int jackson;
   private final PayloadConverter converter;
 
   /** Both mappers would write times as numbers, and accept unknown fields as in Spring Boot. */
   StoredValuesTest(int jackson) {
-    var beans = new DefaultListableBeanFactory();
-    beans.registerSingleton(
-        "mapper",
-        jackson == 2
-            ? new ObjectMapper().findAndRegisterModules().disable(FAIL_ON_UNKNOWN_PROPERTIES)
-            : JsonMapper.builder().enable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS).build());
-    converter = JsonConverters.find(beans);
+    this.jackson = jackson;
+    converter =
+        Converters.of(
+            jackson == 2
+                ? new ObjectMapper().findAndRegisterModules().disable(FAIL_ON_UNKNOWN_PROPERTIES)
+                : JsonMapper.builder().enable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS).build());
+  }
+
+  @Test
+  void shouldWriteOnlyAPatternInTheMappersZone() throws IOException {
+    TimeZone tokyo = TimeZone.getTimeZone("Asia/Tokyo");
+    PayloadConverter zoned =
+        Converters.of(
+            jackson == 2
+                ? new ObjectMapper().findAndRegisterModules().setTimeZone(tokyo)
+                : JsonMapper.builder().defaultTimeZone(tokyo).build());
+    ZonedDateTime noon = ZonedDateTime.parse("2027-01-08T12:00+02:00[Europe/Athens]");
+    Patterned patterned =
+        new Patterned(noon.toInstant(), noon.toOffsetDateTime(), noon, noon.toInstant());
+    Sold plain = new Sold(noon.toOffsetDateTime(), noon);
+
+    assertThat(zoned.read(zoned.write(patterned), Map.class))
+        .isEqualTo(
+            Map.of(
+                "instant",
+                "2027-01-08 19:00",
+                "offset",
+                "2027-01-08 19:00",
+                "zoned",
+                "2027-01-08 19:00",
+                "ownZone",
+                "2027-01-08 10:00"));
+    assertThat(zoned.read(zoned.write(plain), Sold.class)).isEqualTo(plain);
+  }
+
+  @Test
+  void shouldAcceptAnInterfaceThatAModuleMapsToAClass() throws IOException {
+    PayloadConverter mapped =
+        Converters.of(
+            jackson == 2
+                ? new ObjectMapper()
+                    .registerModule(
+                        new com.fasterxml.jackson.databind.module.SimpleModule()
+                            .addAbstractTypeMapping(Price.class, Amount.class))
+                : JsonMapper.builder()
+                    .addModule(new SimpleModule().addAbstractTypeMapping(Price.class, Amount.class))
+                    .build());
+    Offer offer = new Offer(new Amount(5));
+
+    assertThat(mapped.read(mapped.write(offer), Offer.class)).isEqualTo(offer);
+  }
+
+  @Test
+  void shouldReadEveryFloatAndDoubleThatWasWritten() throws IOException {
+    Random random = new Random(1);
+    for (int i = 0; i < 1000; i++) {
+      Measured measured =
+          new Measured(
+              Float.intBitsToFloat(random.nextInt()),
+              Math.scalb(random.nextDouble(), random.nextInt(80)));
+      assertThat(roundTrip(measured, Measured.class)).isEqualTo(measured);
+    }
   }
 
   @Test
@@ -437,11 +508,6 @@ class StoredValuesTest {
     assertThatThrownBy(() -> read("{'amount':4711}", Amount.class))
         .hasMessageContainingAll("[cents]", "[amount]", "@JsonAlias")
         .hasMessageNotContaining("4711");
-  }
-
-  @Test
-  void shouldReadAnOmittedNullBesideAnAddedField() throws IOException {
-    assertThat(read("{'id':'a','added':1}", Note.class)).isEqualTo(new Note("a", null));
   }
 
   @Test

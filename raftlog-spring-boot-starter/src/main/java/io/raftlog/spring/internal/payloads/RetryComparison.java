@@ -2,6 +2,7 @@ package io.raftlog.spring.internal.payloads;
 
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toMap;
 
 import io.raftlog.Message;
 import io.raftlog.spring.PayloadConverter;
@@ -18,10 +19,11 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
@@ -29,12 +31,13 @@ import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Recognizes a retry whose payload differs only in the order within sets and maps, which for {@code
- * Set.of} and {@code Map.of} depends on the JVM. In doubt, a payload is not a retry. Thread-safe.
+ * Recognizes a retry whose payload has other bytes. The order within {@code Set.of} and {@code
+ * Map.of} depends on the JVM, and another release may have added or removed an unset field. In
+ * doubt, a payload is not a retry. Thread-safe.
  *
  * @param type the class as which both payloads are read
  */
-public record Reordering(Class<?> type, PayloadConverter converter) {
+public record RetryComparison(Class<?> type, PayloadConverter converter) {
   private static final Pattern ORDERED_TYPES =
       Pattern.compile("java\\.util\\.(LinkedHash|Sequenced)");
 
@@ -42,7 +45,7 @@ public record Reordering(Class<?> type, PayloadConverter converter) {
   private record Ordered(@Nullable Object value) {}
 
   /** Returns null if the application has chosen the bytes or their order itself. */
-  public static @Nullable Reordering of(Object value, PayloadConverter converter) {
+  public static @Nullable RetryComparison of(Object value, PayloadConverter converter) {
     if (value instanceof Message
         || value instanceof ByteBuffer
         || value instanceof LinkedHashSet
@@ -54,22 +57,25 @@ public record Reordering(Class<?> type, PayloadConverter converter) {
         isOfJdk(value) && value instanceof Map
             ? Map.class
             : isOfJdk(value) && value instanceof Set ? Set.class : value.getClass();
-    return new Reordering(type, converter);
+    return new RetryComparison(type, converter);
   }
 
-  /** Whether two payloads have the same bytes in any order, and are read as the same value. */
-  public boolean explains(ByteBuffer stored, ByteBuffer retried) {
+  /** Whether two payloads are read as the same value, and reading hides no difference. */
+  public boolean isRetry(ByteBuffer stored, ByteBuffer retried) {
     byte[] first = Payloads.copy(stored);
     byte[] second = Payloads.copy(retried);
-    if (!haveSameBytes(first, second)) {
-      return false;
-    }
+    boolean isJson = converter instanceof JsonConverters.Json;
     try {
+      // Equal JSON of other bytes has numbers that differ beyond the precision of a double.
+      if (!haveSameBytes(first, second) && (!isJson || Objects.equals(json(first), json(second)))) {
+        return false;
+      }
       Object value = converter.read(second, type);
       return value != null
           && isReadWhole(second, value)
-          && new Contents(true).areEqual(converter.read(first, type), value)
-          && haveSameJsonValues(first, second);
+          && new Contents().areEqual(converter.read(first, type), value)
+          // The class may drop or round a value when it reads it.
+          && (!isJson || haveSameJson(first, second, scalar -> scalar));
     } catch (IOException | RuntimeException e) {
       return false; // The value is unreadable or has a cycle, so only equal bytes prove a retry.
     }
@@ -87,21 +93,37 @@ public record Reordering(Class<?> type, PayloadConverter converter) {
   private boolean isReadWhole(byte[] payload, Object value) throws IOException {
     byte[] written = converter.write(value);
     return haveSameBytes(payload, written)
-        || (converter instanceof JsonConverters.Json json
-            && new Contents(false)
-                .areEqual(
-                    structureOf(json.read(payload, Object.class)),
-                    structureOf(json.read(written, Object.class))));
+        || (converter instanceof JsonConverters.Json
+            && haveSameJson(payload, written, scalar -> true));
   }
 
-  private static Object structureOf(@Nullable Object json) {
+  /** Compares JSON in any order, apart from unset fields, and after mapping each scalar. */
+  private boolean haveSameJson(byte[] first, byte[] second, UnaryOperator<Object> scalars)
+      throws IOException {
+    return withoutUnset(json(first), scalars).equals(withoutUnset(json(second), scalars));
+  }
+
+  private @Nullable Object json(byte[] payload) throws IOException {
+    return converter.read(payload, Object.class);
+  }
+
+  private static Object withoutUnset(@Nullable Object json, UnaryOperator<Object> scalars) {
     if (json instanceof Map<?, ?> fields) {
       return fields.entrySet().stream()
-          .collect(Collectors.toMap(Map.Entry::getKey, field -> structureOf(field.getValue())));
+          .filter(field -> !isUnset(field.getValue()))
+          .collect(toMap(Map.Entry::getKey, field -> withoutUnset(field.getValue(), scalars)));
     }
-    return json instanceof List<?> elements
-        ? elements.stream().map(Reordering::structureOf).toList()
-        : json != null;
+    if (json instanceof List<?> elements) {
+      return List.of(
+          elements.stream().collect(groupingBy(each -> withoutUnset(each, scalars), counting())));
+    }
+    return json == null ? Optional.empty() : scalars.apply(json);
+  }
+
+  private static boolean isUnset(@Nullable Object json) {
+    return json == null
+        || json.equals(false)
+        || (json instanceof Number number && number.doubleValue() == 0);
   }
 
   private static boolean haveSameBytes(byte[] first, byte[] second) {
@@ -114,15 +136,6 @@ public record Reordering(Class<?> type, PayloadConverter converter) {
     return copy;
   }
 
-  /**
-   * Compares the values as they were written, which the class may drop or round when it is read.
-   */
-  private boolean haveSameJsonValues(byte[] first, byte[] second) throws IOException {
-    return !(converter instanceof JsonConverters.Json json)
-        || new Contents(false)
-            .areEqual(json.read(first, Object.class), json.read(second, Object.class));
-  }
-
   private static boolean isOfJdk(Object value) {
     return value.getClass().getName().startsWith("java.");
   }
@@ -132,14 +145,8 @@ public record Reordering(Class<?> type, PayloadConverter converter) {
    * id. Not thread-safe.
    */
   private static final class Contents {
-    private final boolean areListsOrdered;
-
     /** The values that contain the current value. */
     private final Set<Object> parents = Collections.newSetFromMap(new IdentityHashMap<>());
-
-    Contents(boolean areListsOrdered) {
-      this.areListsOrdered = areListsOrdered;
-    }
 
     boolean areEqual(@Nullable Object first, @Nullable Object second) {
       return of(first, false).equals(of(second, false));
@@ -158,9 +165,7 @@ public record Reordering(Class<?> type, PayloadConverter converter) {
       }
       Assert.isTrue(parents.add(value), "the value has a cycle");
       Stream<Object> contents = parts.stream().map(part -> of(part, isOrdered && isOfJdk(value)));
-      boolean isUnordered =
-          (!isOrdered && (value instanceof Set || value instanceof Map))
-              || (value instanceof List && !areListsOrdered);
+      boolean isUnordered = !isOrdered && (value instanceof Set || value instanceof Map);
       Object content =
           isUnordered ? contents.collect(groupingBy(each -> each, counting())) : contents.toList();
       parents.remove(value);
