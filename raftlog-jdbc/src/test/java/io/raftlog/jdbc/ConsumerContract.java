@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -609,6 +610,32 @@ abstract class ConsumerContract extends DatabaseFixture {
     assertBilled("a", "b");
     restore();
     return feed;
+  }
+
+  @Test
+  void shouldCreateALazyDataSourceThatNeedsALockOfTheCaller() throws Exception {
+    ReentrantLock singletons = new ReentrantLock();
+    AtomicBoolean isCreated = new AtomicBoolean();
+    DataSource lazy =
+        FaultyPool.proxy(
+            DataSource.class,
+            (self, method, arguments) -> {
+              if (!isCreated.get()) {
+                assertThat(singletons.tryLock()).as("gets the lock").isTrue();
+                isCreated.set(true);
+                singletons.unlock();
+              }
+              return pool.dataSource().getConnection();
+            });
+
+    singletons.lock();
+    try {
+      Database.of(lazy).createTables();
+    } finally {
+      singletons.unlock();
+    }
+
+    assertThat(isCreated).isTrue();
   }
 
   @Test

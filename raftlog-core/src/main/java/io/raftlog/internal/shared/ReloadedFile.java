@@ -2,11 +2,13 @@ package io.raftlog.internal.shared;
 
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +30,9 @@ public final class ReloadedFile<T> implements Supplier<T> {
   private final RateLimit errors = RateLimit.forWarnings();
   private final ReentrantLock reloading = new ReentrantLock();
   private volatile T contents;
+
+  /** Why the last reload has failed, or null. Guarded by the lock. */
+  private @Nullable String problem;
 
   /**
    * Reads the file, and throws whatever {@code reader} throws.
@@ -76,13 +81,16 @@ public final class ReloadedFile<T> implements Supplier<T> {
   private void reload(long nowNanos) {
     try {
       T found = reader.apply(file);
+      problem = null;
       if (!found.equals(contents)) {
         contents = found;
         LOG.info("file={} reloaded the {}", file, name);
         onLoad.accept(found);
       }
     } catch (IllegalArgumentException | UncheckedIOException e) {
-      if (errors.isDue(nowNanos)) {
+      boolean isNew = !Objects.equals(problem, e.getMessage());
+      problem = e.getMessage();
+      if (errors.isDue(nowNanos) || isNew) {
         LOG.error(
             "file={} cannot reload the {}, so the previous contents stay in effect: {}",
             file,

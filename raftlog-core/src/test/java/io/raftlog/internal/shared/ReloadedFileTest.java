@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlog.internal.support.threads.ErrorOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -12,7 +13,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("replaces System.err")
 class ReloadedFileTest {
   private final AtomicInteger reads = new AtomicInteger();
 
@@ -46,6 +49,21 @@ class ReloadedFileTest {
 
     assertThat(file.get()).isEqualTo("old");
     assertThat(reads).hasValue(2);
+  }
+
+  @Test
+  void shouldLogEachNewProblemOfAFile() {
+    ReloadedFile<String> file =
+        changingTo(
+            () -> {
+              throw new IllegalArgumentException("problem " + reads.get());
+            });
+
+    try (ErrorOutput output = new ErrorOutput()) {
+      await().until(() -> file.get().equals("old") && reads.get() == 3);
+
+      assertThat(output.text()).contains("problem 2", "problem 3");
+    }
   }
 
   private ReloadedFile<String> changingTo(Supplier<String> laterReads) {
