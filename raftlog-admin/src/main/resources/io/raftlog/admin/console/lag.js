@@ -34,7 +34,7 @@ export function lagOf(group) {
 /** @param {Group} group */
 export function lagText(group) {
   if (outboxOf(group)) return plural(lagOf(group), "row");
-  return group.outbox ? "unknown" : count(lagOf(group));
+  return group.isOutbox ? "unknown" : count(lagOf(group));
 }
 
 /**
@@ -43,7 +43,7 @@ export function lagText(group) {
  */
 export function millisBehind(group) {
   if (group.waitingKeys) return group.waitingKeys.aheadLagMillis;
-  return group.outbox ? outboxOf(group)?.oldestMillis : group.lagMillis;
+  return group.isOutbox ? outboxOf(group)?.oldestMillis : group.lagMillis;
 }
 
 /** @param {bigint[]} lags */

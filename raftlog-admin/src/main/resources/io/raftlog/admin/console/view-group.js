@@ -39,7 +39,7 @@ export function groupView({ log = "", name = "" }) {
       problemsCard(group, hasLost ? logStart : 0n),
       otherFailuresCard(group, logStart),
       html`<div class="columns">
-        ${group.outbox ? "" : card("Lag by slice", slicesTable(group))}
+        ${group.isOutbox ? "" : card("Lag by slice", slicesTable(group))}
         ${card("Lag over time", lagPlot(group), html`<span class="muted">While this page is open</span>`)}
       </div>`,
       card("Consumers", consumersTable(group.consumers)),

@@ -11,10 +11,12 @@ import { badge, heading } from "./widgets.js";
 export function outboxesView() {
   const list = new PagedCard("Outboxes", "No log has an outbox.");
   return (overview) => {
-    const rows = overview.groups.filter((group) => group.outbox).map((group) => {
-      const relay = group.consumers.find((consumer) => consumer.slices.length > 0);
-      return { ...group, relay: relay?.node, outbox: outboxOf(group) };
-    });
+    const rows = overview.groups
+      .filter((group) => group.isOutbox)
+      .map((group) => {
+        const relay = group.consumers.find((consumer) => consumer.slices.length > 0);
+        return { ...group, relay: relay?.node, outbox: outboxOf(group) };
+      });
     return [
       heading("Outboxes", "Database rows that are waiting to be appended to a log"),
       list.render(rows, (row) => `${row.name} ${row.log}`, [
