@@ -81,7 +81,7 @@ final class Breakpoint {
   private void reach(String step) throws IOException {
     CompletableFuture<Void> suspension;
     synchronized (this) {
-      if (commandThread.equals(Thread.currentThread()) || !condition.test(step)) {
+      if (isExecutingCommand() || !condition.test(step)) {
         return;
       }
       clear();
@@ -91,6 +91,12 @@ final class Breakpoint {
       suspension = released;
     }
     suspension.join(); // Ignores interrupts, as a paused process does.
+  }
+
+  /** raftlog borrows the command thread's connections on a thread of its own. */
+  private boolean isExecutingCommand() {
+    Thread current = Thread.currentThread();
+    return current.equals(commandThread) || current.getName().startsWith("raftlog-jdbc-borrow");
   }
 
   DataSource wrap(DataSource target) {
