@@ -259,7 +259,9 @@ record Jackson2(ObjectMapper mapper) implements Mapper {
       @Override
       @SuppressWarnings("unchecked") // Every deserializer returns an Object.
       public JsonDeserializer<Object> unwrappingDeserializer(NameTransformer names) {
-        return (JsonDeserializer<Object>) getDelegatee().unwrappingDeserializer(names);
+        return changes == null
+            ? this
+            : (JsonDeserializer<Object>) getDelegatee().unwrappingDeserializer(names);
       }
 
       @Override

@@ -267,7 +267,9 @@ record Jackson3(JsonMapper mapper) implements Mapper {
       @SuppressWarnings("unchecked") // Every deserializer returns an Object.
       public ValueDeserializer<Object> unwrappingDeserializer(
           DeserializationContext context, NameTransformer names) {
-        return (ValueDeserializer<Object>) getDelegatee().unwrappingDeserializer(context, names);
+        return changes == null
+            ? this
+            : (ValueDeserializer<Object>) getDelegatee().unwrappingDeserializer(context, names);
       }
 
       @Override

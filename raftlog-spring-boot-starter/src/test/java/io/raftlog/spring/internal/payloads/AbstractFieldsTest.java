@@ -10,6 +10,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.raftlog.spring.PayloadConverter;
 import java.io.IOException;
+import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +113,8 @@ class AbstractFieldsTest {
 
   record Standard(Collection<String> tags, CharSequence name, Number count, Id<Movement> id) {}
 
+  record Paired(Map.Entry<String, Integer> entry) {}
+
   /** Only other programs read this class, because it has no creator. */
   static final class Report {
     public final Movement movement;
@@ -143,6 +146,7 @@ class AbstractFieldsTest {
         new Mapped(List.of(deposit)),
         new Packed(new Named("small")),
         new Computed(1),
+        new Paired(new AbstractMap.SimpleEntry<>("a", 1)),
         new Derived(),
         new Delegating(deposit),
         new Narrowed(new Bounded<>(deposit, List.of(deposit))),

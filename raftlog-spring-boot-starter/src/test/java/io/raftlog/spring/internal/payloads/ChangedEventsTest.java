@@ -102,6 +102,8 @@ class ChangedEventsTest {
 
   record Whole(int count, Long total, BigInteger big, List<Long> list, Map<String, Short> map) {}
 
+  record Taxed(@JsonUnwrapped(prefix = "net_") Fee net, @JsonUnwrapped(prefix = "tax_") Fee tax) {}
+
   record Small(byte level, boolean flag) {}
 
   record Measured(float ratio, double total) {}
@@ -131,6 +133,8 @@ class ChangedEventsTest {
         arguments("{'id':'a','town':'Bonn','street':null,'x':1}", new Located("a", bonn)),
         arguments("{'id':'a','to_town':'Bonn','to_street':null}", new Shipped("a", bonn)),
         arguments("{'total':5}", new Charged(5, new Fee(0))),
+        arguments("{'net_cents':5}", new Taxed(new Fee(5), new Fee(0))),
+        arguments("{'net_cents':5.00,'tax_cents':1}", new Taxed(new Fee(5), new Fee(1))),
         arguments("{'cents':12.00}", new Fee(12)),
         arguments("{'cents':9007199254740993.00}", new Fee(9_007_199_254_740_993L)),
         arguments("{'total':1.2e1,'cents':-0.0}", new Charged(12, new Fee(0))),
