@@ -214,6 +214,34 @@ class WaitingKeysContractTest {
   }
 
   @Test
+  void shouldKeepWaitingWhenAnotherGroupChanges() {
+    ConsumerFeed feed = letOneKeyWait(TWO);
+
+    stop(startOtherGroup());
+    get(log().pause("other"));
+    get(log().rewind("other", StartAt.earliest()));
+    send(1);
+    soon(() -> stored().ahead() == 6);
+    stop(feed);
+    get(log().removeSubscription("other"));
+    cluster.stop("a");
+    cluster.start("a");
+    cluster.awaitReady();
+    consume(TWO);
+    send(1);
+
+    soon(() -> handled.contains(6L));
+    assertThat(waits).hasValue(1);
+  }
+
+  private ConsumerFeed startOtherGroup() {
+    AtomicInteger records = new AtomicInteger();
+    ConsumerFeed feed = log().consume("other", TWO, record -> records.incrementAndGet());
+    soon(() -> records.get() == sent);
+    return feed;
+  }
+
+  @Test
   void shouldBlockASliceAtTheLimitOfWaitingKeys() {
     int limit = KeyProgress.MAX_KEYS;
     IntStream.range(0, limit).forEach(down::add);

@@ -5,6 +5,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.internal.format.entry.KeyProgress;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.tables.GroupMarks;
+import io.raftlog.internal.replica.tables.GroupSeeks;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.Subscribed;
 import io.raftlog.internal.shared.KeyStates;
@@ -26,11 +27,12 @@ import org.jspecify.annotations.Nullable;
 public final class GroupKeys implements KeyStates {
   private final List<GroupMarks.Progress> slices;
   private final List<GroupMarks.Progress> earlierSlices;
-  private final long lastSeek;
+  private final SubscriptionId group;
+  private final GroupSeeks seeks;
 
   /** Takes the snapshot of a group. */
   public GroupKeys(PositionTable table, String name) {
-    SubscriptionId group = SubscriptionId.of(name);
+    group = SubscriptionId.of(name);
     List<GroupMarks.Progress> found = new ArrayList<>();
     for (Map.Entry<SubscriptionId, Subscribed> each : table.all().entrySet()) {
       SubscriptionId id = each.getKey();
@@ -44,7 +46,7 @@ public final class GroupKeys implements KeyStates {
     found.sort(Comparator.comparingInt(GroupMarks.Progress::index));
     slices = List.copyOf(found);
     earlierSlices = table.marks().progressOf(group);
-    lastSeek = table.logMarks().lastSeekIndex();
+    seeks = table.seeks();
   }
 
   /** Returns the summary, or empty if no key waits. {@code lagOf} gives the lag of an offset. */
@@ -97,7 +99,7 @@ public final class GroupKeys implements KeyStates {
   }
 
   private Wait toWait(KeyProgress keys, KeyProgress.Key key) {
-    boolean isDue = key.dueMillis() == 0 || keys.lastSeek() != lastSeek;
+    boolean isDue = key.dueMillis() == 0 || seeks.hasChanged(group, keys.lastSeek());
     return new Wait(
         key.first(), isDue ? Optional.empty() : Optional.of(Instant.ofEpochMilli(key.dueMillis())));
   }

@@ -13,12 +13,16 @@ import io.raftlog.internal.replica.log.Checkpoint;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.ReplicatedTables;
 import io.raftlog.internal.replica.tables.GroupMarks;
+import io.raftlog.internal.replica.tables.Subscribed;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class EarlierOffsetsTest {
   private static final SubscriptionId GROUP = SubscriptionId.of("billing");
+  private static final SubscriptionId WAITING = GROUP.slice(1, 2);
+  private static final KeyProgress KEYS =
+      new KeyProgress(1, 90, 90, 1, List.of(new KeyProgress.Key(3, 40, 60, 1_000)));
 
   private final ReplicatedTables tables = Checkpoint.empty().tables();
 
@@ -105,18 +109,82 @@ class EarlierOffsetsTest {
   }
 
   @Test
-  void shouldDropTheWaitingKeysOfSlicesAndOfEarlierSlices() {
+  void shouldKeepTheCapturedKeysThroughLaterCommitsAndOwners() {
+    EarlierOffsets offsets = captureWaitingKey();
+    KeyProgress later = new KeyProgress(2, 99, 99, 1, List.of(new KeyProgress.Key(3, 50, 95, 0)));
+
+    apply(offsets, new ControlRun.Position(WAITING, 2, 50).withKeys(later), 5);
+    apply(offsets, ControlRun.Claim.keepingKeys(WAITING, 2, 9), 6);
+    offsets.rewind(tables);
+
+    assertThat(tables.positions().get(WAITING))
+        .returns(40L, Subscribed::position)
+        .returns(KEYS, Subscribed::keys);
+  }
+
+  @Test
+  void shouldDropTheCapturedKeysAfterAClaimThatIgnoresThem() {
+    assertThat(keysAfter(new ControlRun.Claim(WAITING, 2, 9, 0))).isNull();
+  }
+
+  @Test
+  void shouldDropTheCapturedKeysAfterASeek() {
+    assertThat(keysAfter(seek(GROUP, ControlRun.Seek.Mode.MOVE, 0, 45))).isNull();
+  }
+
+  @Test
+  void shouldRewindTheCapturedKeys() {
+    assertThat(keysAfter(seek(GROUP, ControlRun.Seek.Mode.REWIND, 0, 45)))
+        .isEqualTo(KEYS.before(45));
+  }
+
+  @Test
+  void shouldKeepTheCapturedDueTimesValidAfterASeekOfAnotherGroup() {
+    assertThat(keysAfter(seek(SubscriptionId.of("other"), ControlRun.Seek.Mode.SLICE, 2, 0)))
+        .isEqualTo(new KeyProgress(1, 90, 90, 5, KEYS.keys()));
+  }
+
+  @Test
+  void shouldKeepTheCapturedKeysInAnEarlierSliceAfterASliceCountChange() {
+    EarlierOffsets offsets = captureWaitingKey();
+
+    apply(offsets, seek(GROUP, ControlRun.Seek.Mode.RESLICE, 3, 0), 5);
+    offsets.rewind(tables);
+
+    assertThat(tables.positions().marks().progressOf(GROUP))
+        .contains(new GroupMarks.Progress(2, 1, 40, KEYS));
+  }
+
+  @Test
+  void shouldDropTheKeysOfEarlierSlicesAfterAClaimThatIgnoresThem() {
+    EarlierOffsets offsets = captureWaitingKey();
+    apply(offsets, seek(GROUP, ControlRun.Seek.Mode.RESLICE, 3, 0), 5);
+    SubscriptionId slice = GROUP.slice(0, 3);
+
+    apply(
+        offsets, new ControlRun.Claim(slice, tables.positions().get(slice).generation(), 9, 0), 6);
+    offsets.rewind(tables);
+
+    assertThat(tables.positions().marks().progressOf(GROUP))
+        .contains(new GroupMarks.Progress(2, 1, 40));
+  }
+
+  private EarlierOffsets captureWaitingKey() {
     divideWithLag();
-    KeyProgress keys = new KeyProgress(1, 90, 90, 1, List.of(new KeyProgress.Key(3, 40, 60, 0)));
-    tables.apply(new ControlRun.Position(GROUP.slice(1, 2), 2, 40).withKeys(keys), 4);
-    tables.apply(new ControlRun.Seek(1, 8, GROUP, ControlRun.Seek.Mode.RESLICE, 3, 0), 5);
-    long generation = tables.positions().get(GROUP.slice(0, 3)).generation();
-    tables.apply(new ControlRun.Position(GROUP.slice(0, 3), generation, 40).withKeys(keys), 6);
+    tables.apply(new ControlRun.Position(WAITING, 2, 40).withKeys(KEYS), 4);
+    return new EarlierOffsets(tables);
+  }
 
-    new EarlierOffsets(tables).rewind(tables);
+  private static ControlRun.Seek seek(
+      SubscriptionId group, ControlRun.Seek.Mode mode, int slices, long position) {
+    return new ControlRun.Seek(1, 8, group, mode, slices, position);
+  }
 
-    assertThat(tables.positions().all().values()).allMatch(known -> known.keys() == null);
-    assertThat(tables.positions().positionOf(GROUP.slice(0, 3))).isEqualTo(40);
+  private KeyProgress keysAfter(ControlRun.OfSubscription run) {
+    EarlierOffsets offsets = captureWaitingKey();
+    apply(offsets, run, 5);
+    offsets.rewind(tables);
+    return tables.positions().get(WAITING).keys();
   }
 
   @Test
@@ -152,7 +220,7 @@ class EarlierOffsetsTest {
   @Test
   void shouldDropTheProgressOfAGroupThatALaterEntryRemoves() {
     tables.apply(new ControlRun.Claim(GROUP, 0, 1, 10), 1);
-    tables.positions().marks().addProgress(GROUP.slice(1, 2), 40);
+    tables.positions().marks().addProgress(GROUP.slice(1, 2), 40, null);
     EarlierOffsets offsets = new EarlierOffsets(tables);
     LogEntry removal = StoppedReplica.control(2, 0, new ControlRun.Removal(GROUP, 1));
     tables.feed(removal, subject -> {});

@@ -2,6 +2,7 @@ package io.raftlog.internal.consumer.delivery;
 
 import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.consumer.call.Timings;
+import io.raftlog.internal.replica.tables.GroupSeeks;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
@@ -10,17 +11,16 @@ import java.util.concurrent.TimeUnit;
  * of the group must end. Used only by the serial tasks of its {@code GroupConsumer}.
  *
  * <p>{@link StoredWaits} ends the waits that were in the log before the pause. The owner ends all
- * other waits. An owner can miss a short pause, but every pause and resume changes the generation
- * of the log's last seek. That generation does not name a group, so a seek of another group also
- * ends a wait that is not stored, which costs one early call.
+ * other waits. An owner can miss a short pause, but every pause and resume is a seek, which {@code
+ * GroupSeeks} remembers.
  *
  * <p>A wait after {@code UnfitInstanceException} is never stored.
  */
 final class LongWait {
   private final ConsumeCall call;
 
-  /** The generation of the log's last seek when the slice's last claim or delivery began. */
-  private long seekGeneration;
+  /** The index of the log's last seek when the group was last seen without a seek of its own. */
+  private long lastSeek;
 
   private long dueMillis;
   private boolean isStored;
@@ -31,7 +31,7 @@ final class LongWait {
 
   /** Forgets the last wait. Must be called before a claim or delivery, which may cause a wait. */
   void reset() {
-    seekGeneration = lastSeek(call);
+    lastSeek = call.log().positions().seeks().last();
     dueMillis = 0;
     isStored = false;
   }
@@ -59,20 +59,18 @@ final class LongWait {
     if (isStored || dueMillis().isEmpty()) {
       return false;
     }
-    if (call.log().positions().marks().isPaused(call.group()) || lastSeek(call) != seekGeneration) {
+    GroupSeeks seeks = call.log().positions().seeks();
+    if (call.log().positions().marks().isPaused(call.group())
+        || seeks.hasChanged(call.group(), lastSeek)) {
       dueMillis = 0;
       return true;
     }
+    lastSeek = Math.max(lastSeek, seeks.last());
     isStored = stored.isPendingWait(call.ports().wallMillis());
     return false;
   }
 
-  long seekGeneration() {
-    return seekGeneration;
-  }
-
-  /** Returns the generation of the log's last seek, or 0 if it has had none. */
-  static long lastSeek(ConsumeCall call) {
-    return call.log().positions().logMarks().lastSeekIndex();
+  long lastSeek() {
+    return lastSeek;
   }
 }

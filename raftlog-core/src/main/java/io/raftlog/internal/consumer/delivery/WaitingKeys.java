@@ -7,6 +7,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.consumer.call.Timings;
 import io.raftlog.internal.format.entry.KeyProgress;
+import io.raftlog.internal.replica.tables.GroupSeeks;
 import io.raftlog.internal.support.ConsumerProblem;
 import io.raftlog.internal.support.Slicing;
 import java.util.ArrayList;
@@ -164,7 +165,7 @@ final class WaitingKeys {
    * Makes a record and the later records of its key wait. Returns whether the change deserves a
    * commit, which a short wait of the same record does not.
    *
-   * @param seek the generation of the log's last seek before the handler was called
+   * @param seek the index of the log's last seek before the handler was called
    */
   boolean park(LogRecord record, long nanos, String reason, long seek) {
     return get(
@@ -207,18 +208,18 @@ final class WaitingKeys {
   }
 
   /**
-   * Follows an idle slice's position, and makes all keys due after a seek, pause or resume on the
-   * log. Returns whether any key is left.
+   * Follows an idle slice's position, and makes all keys due after a seek, pause or resume of its
+   * group. Returns whether any key is left.
    */
   boolean update(long position, long nowNanos) {
-    long seek = LongWait.lastSeek(call);
+    GroupSeeks seeks = call.log().positions().seeks();
     return get(
         () -> {
           advance(position);
-          if (seek != lastSeek) {
-            lastSeek = seek;
+          if (seeks.hasChanged(call.group(), lastSeek)) {
             keys.values().forEach(key -> key.endWait(nowNanos));
           }
+          lastSeek = Math.max(lastSeek, seeks.last());
           return !keys.isEmpty();
         });
   }

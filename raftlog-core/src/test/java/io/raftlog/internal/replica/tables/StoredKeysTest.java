@@ -49,6 +49,39 @@ class StoredKeysTest {
   }
 
   @Test
+  void shouldEndTheWaitsOnlyAtASeekOfTheirOwnGroup() {
+    seekOtherGroup();
+    assertThat(areWaitsOver(table)).isFalse();
+    assertThat(areWaitsOver(table.copy())).as("without the groups of the seeks").isFalse();
+
+    seek(Mode.PAUSE, 0, 0);
+    seekOtherGroup();
+
+    assertThat(areWaitsOver(table)).isTrue();
+    assertThat(areWaitsOver(table.copy())).as("without the groups of the seeks").isTrue();
+  }
+
+  @Test
+  void shouldKeepTheWaitsOfACommitThatAnotherGroupsSeekHasOvertaken() {
+    seekOtherGroup();
+
+    table.apply(commitOf(10).withKeys(new KeyProgress(3, 50, 21, 1, KEYS.keys())), ++index);
+
+    assertThat(areWaitsOver(table)).isFalse();
+  }
+
+  private void seekOtherGroup() {
+    index++;
+    table.apply(
+        new ControlRun.Seek(lastSeek, index, SubscriptionId.of("other"), Mode.SLICE, 2, 0), index);
+    lastSeek = index;
+  }
+
+  private static boolean areWaitsOver(PositionTable of) {
+    return of.seeks().hasChanged(GROUP, of.get(SLICE).keys().lastSeek());
+  }
+
+  @Test
   void shouldOrderCommitsOfOneOffsetByTheirSequence() {
     KeyProgress earlier = new KeyProgress(1, 30, 30, 1, List.of(OLDEST));
     KeyProgress later = new KeyProgress(3, 60, 60, 1, List.of(OLDEST));
