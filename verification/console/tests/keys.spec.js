@@ -3,7 +3,7 @@ import { expect } from "@playwright/test";
 import { Cluster, FIXTURE } from "./cluster.js";
 import { test } from "./console-page.js";
 
-test("shows a waiting key without calling its group behind", ({ ui }) =>
+test("shows a waiting key without calling its group behind", ({ ui, page }) =>
   Cluster.run(FIXTURE, async (cluster) => {
     await cluster.send("let a key wait");
     await ui.signIn(cluster, "#/group?log=hooks&name=webhooks");
@@ -15,4 +15,7 @@ test("shows a waiting key without calling its group behind", ({ ui }) =>
     await expect(ui.rows("Groups", "webhooks")).toContainText("Active");
     await ui.link("audit").click();
     await expect(ui.rows("Reported by the consumers")).toContainText([/\d\d:\d\d:\d\d/]);
+
+    await page.goto(`${cluster.url}#/trace?log=hooks&offset=1`);
+    await expect(ui.rows("Offset 1", "webhooks")).toContainText(/until [\d-]+ [\d:]+\+05:30/);
   }));

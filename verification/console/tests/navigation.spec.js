@@ -103,4 +103,9 @@ test("has no accessibility violations on a desktop or a phone", async ({ ui, pag
   }
   await ui.button("Pause").click();
   await check("Pause");
+  await ui.confirm("Cancel");
+  await ui.button("Rewind").click();
+  await ui.submit("Rewind to", "start");
+  await expect(ui.dialog).toContainText("to offset 0");
+  await check("Rewind");
 });

@@ -58,3 +58,26 @@ test("accepts printed durations as ages, and rejects other text", async ({ ui, p
     expect(page.url()).toContain(`sinceMillis=${now - seconds * 1_000}`);
   }
 });
+
+test("forgets the error of an invalid time after Back", async ({ ui, page, cluster }) => {
+  await ui.signIn(cluster, "#/records?log=orders&sinceMillis=0");
+  await ui.submit("From offset", "5");
+  await expect(page.getByLabel("From time")).toHaveValue("");
+  await page.getByLabel("From time").fill("yesterday");
+  await page.goBack();
+  await expect(page.getByLabel("From time")).toHaveValue(/^1969-12-31/);
+  await expect(page.getByLabel("From time")).toHaveJSProperty("validity.valid", true);
+});
+
+test("shows each placeholder in full at a width of 1280 pixels", async ({ ui, page, cluster }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await ui.signIn(cluster, "#/records?log=orders");
+  await expect(page.getByLabel("Key")).toBeVisible();
+  const cutOff = await page.locator("input[placeholder]").evaluateAll((/** @type {HTMLInputElement[]} */ inputs) =>
+    inputs.flatMap((input) => {
+      input.value = input.placeholder;
+      return input.scrollWidth > input.clientWidth ? input.placeholder : [];
+    }),
+  );
+  expect(cutOff).toEqual([]);
+});

@@ -69,7 +69,7 @@ test("follows a finding to a blocked group, and skips the record", async ({ ui, 
   await expect(page.getByRole("img", { name: /The lag went from [1-5] to 0/ })).toBeVisible();
 
   await page.goto(`${cluster.url}#/trace?log=parcels&offset=2`);
-  await expect(ui.rows("Offset 2", "shipping")).toContainText(/Skipped\s*skipped at/);
+  await expect(ui.rows("Offset 2", "shipping")).toContainText(/Skipped\s*skipped at [\d-]+ [\d:]+\+05:30/);
 });
 
 test("pauses and resumes a group with the keyboard alone", async ({ ui, page, cluster }) => {

@@ -4,6 +4,7 @@ import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.Route;
+import io.raftlog.admin.internal.protocol.Words;
 import java.io.IOException;
 import picocli.CommandLine.Parameters;
 
@@ -19,7 +20,7 @@ abstract class GroupCommand extends Subcommand {
   String name = "";
 
   final String subject() {
-    return "subscription \"%s\" on log \"%s\"".formatted(name, log);
+    return Words.subscription(log, name);
   }
 
   /** Returns the subscription's status, or fails if the log has no subscription of this name. */

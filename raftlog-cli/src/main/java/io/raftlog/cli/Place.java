@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.Route;
 import java.time.Instant;
 import java.util.Objects;
@@ -34,10 +35,7 @@ record Place(NodeView.Log log, long offset, String interpretation) {
           default -> Values.offset(text);
         };
     if (offset > status.endOffset()) {
-      throw new Failure(
-          Exit.FAILED,
-          "offset %s is beyond the end of log %s, which is at offset %s"
-              .formatted(offset, log, status.endOffset()));
+      throw ProblemException.ofOffsetBeyondEnd(log, offset, status.endOffset());
     }
     return new Place(status, offset);
   }

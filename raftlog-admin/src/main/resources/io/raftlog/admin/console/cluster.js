@@ -47,20 +47,33 @@ export async function poll() {
 }
 
 /**
- * Calls a function whenever a poll finds fewer pending dead letters of a log, as after another operator's replay.
- * @param {string} log @param {AbortSignal} closed ends the calls @param {() => unknown} listener
+ * Calls a function whenever a poll finds a change of what a view's data depends on. While the tab is hidden or the
+ * data is loading, the change waits for a later poll.
+ * @param {AbortSignal} closed ends the calls
+ * @param {{isLoading: boolean}} query
+ * @param {(overview: Overview) => unknown} dependencies selects the parts of an overview that matter
+ * @param {() => unknown} listener
  */
-export function onFewerDeadLetters(log, closed, listener) {
-  let known = cluster.overview?.deadLetters ?? [];
+export function onChange(closed, query, dependencies, listener) {
+  const snapshot = () =>
+    cluster.overview &&
+    JSON.stringify(dependencies(cluster.overview), (_name, value) => (typeof value === "bigint" ? `${value}` : value));
+  let known = snapshot();
   const compare = () => {
-    const current = cluster.overview?.deadLetters ?? [];
-    /** @param {Overview["deadLetters"][number]} source */
-    const countOf = ({ name, deadLetterLog }) =>
-      current.find((each) => each.log === log && each.name === name && each.deadLetterLog === deadLetterLog)?.count;
-    if (known.some((source) => source.log === log && (countOf(source) ?? 0n) < source.count)) listener();
+    const current = snapshot();
+    if (current === known || query.isLoading || document.hidden) return;
     known = current;
+    listener();
   };
   polls.addEventListener("overview", compare, { signal: closed });
+}
+
+/**
+ * Selects the committed offsets of all groups of a log.
+ * @param {Overview} overview @param {string} log
+ */
+export function committedOffsets({ groups }, log) {
+  return groups.filter((group) => group.log === log).map(({ slices }) => slices.map(({ position }) => position));
 }
 
 /** Forgets the token and the overview, and ignores the poll that is in flight. */

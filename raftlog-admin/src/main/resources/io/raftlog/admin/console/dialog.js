@@ -2,7 +2,7 @@
 import { cluster, clusterName, poll } from "./cluster.js";
 import { messageOf } from "./format.js";
 import { html, render } from "./lit-html.js";
-import { banner } from "./widgets.js";
+import { banner, onSubmit } from "./widgets.js";
 
 /**
  * @typedef {object} Plan
@@ -18,7 +18,8 @@ import { banner } from "./widgets.js";
  * @property {string} label the text of the buttons
  * @property {string} title
  * @property {boolean} [isDestructive]
- * @property {() => Promise<Plan>} plan
+ * @property {{label: string, hint: string}} [field] a text that the user enters before the preview
+ * @property {(entered: string) => Promise<Plan>} plan
  * @property {() => unknown} [after] reloads the view, even after a failure, which may have had a partial effect,
  *     and when there is nothing to do, because the view that offered the change was then stale
  */
@@ -36,25 +37,49 @@ async function confirmChange(change) {
   dialog.ariaLabel = change.title;
   dialog.addEventListener("close", () => dialog.remove());
 
+  let { field } = change;
+  let latestPreview = 0;
+
+  /** A preview is valid only for the text that it was made for. */
+  function dropPreview() {
+    latestPreview++;
+    draw("");
+  }
+
+  const form = () =>
+    field &&
+    html`<form @submit=${onSubmit(showPreview)} @input=${dropPreview}>
+        <label>${field.label} <input required spellcheck="false" aria-describedby="dialog-hint"></label>
+        <button>Preview</button>
+      </form>
+      <p id="dialog-hint" class="muted">${field.hint}</p>`;
+
   /** @param {unknown} content @param {Plan["run"]} [run] */
-  function show(content, run) {
+  function draw(content, run) {
     render(
       html`<h2>${change.title}</h2>
         <p>In the cluster <b>${clusterName()}</b></p>
+        ${form()}
         <div aria-live="polite">${content}</div>
         <footer class="actions">
-          <button @click=${() => dialog.close()}>${run ? "Cancel" : "Close"}</button>
+          <button @click=${() => dialog.close()}>${run || field ? "Cancel" : "Close"}</button>
           <button class=${change.isDestructive ? "destructive" : "primary"} ?hidden=${!run}
             @click=${() => run && execute(run)}>${change.label}</button>
         </footer>`,
       dialog,
     );
-    /** @type {HTMLElement | null} */ (dialog.querySelector("footer button"))?.focus();
+  }
+
+  /** @param {unknown} content @param {Plan["run"]} [run] */
+  function show(content, run) {
+    draw(content, run);
+    /** @type {HTMLElement | null} */ (dialog.querySelector("input, footer button"))?.focus();
   }
 
   /** @param {NonNullable<Plan["run"]>} run */
   async function execute(run) {
     const report = (/** @type {string} */ progress) => show(html`<p>${progress} Keep this tab open.</p>`);
+    field = undefined;
     report("The change is in progress.");
     const outcome = await run(report).then(
       (result) => banner(result?.isAsPreviewed ? "good" : "warn", result?.text),
@@ -68,13 +93,20 @@ async function confirmChange(change) {
     show(outcome);
   }
 
-  dialog.showModal();
-  show(html`<p>Preparing the preview…</p>`);
-  try {
-    const { preview, run } = await change.plan();
-    show(preview, run);
-    if (!run) change.after?.();
-  } catch (error) {
-    show(banner("bad", messageOf(error)));
+  /** @param {string} entered */
+  async function showPreview(entered) {
+    const thisPreview = ++latestPreview;
+    show(html`<p>Preparing the preview…</p>`);
+    try {
+      const { preview, run } = await change.plan(entered);
+      if (thisPreview === latestPreview) show(preview, run);
+      if (!run) change.after?.();
+    } catch (error) {
+      if (thisPreview === latestPreview) show(banner("bad", messageOf(error)));
+    }
   }
+
+  dialog.showModal();
+  if (field) show("");
+  else await showPreview("");
 }

@@ -1,8 +1,8 @@
 /** @file The groups that have dead letters, and the dead letters of one group. */
-/** @import { DeadLetter, DeadLetterPage, DeadLetterSource, View } from "./types.js" */
+/** @import { DeadLetter, DeadLetterPage, DeadLetterSource, Overview, View } from "./types.js" */
 import { get, READ } from "./api.js";
-import { replayAndDiscardButtons } from "./changes.js";
-import { onFewerDeadLetters } from "./cluster.js";
+import { committedOffsets, onChange } from "./cluster.js";
+import { replayAndDiscardButtons } from "./dead-letter-changes.js";
 import { count, dateTime, plural } from "./format.js";
 import { deadLettersLink, groupLink, href, logLink, navigate, traceLink } from "./links.js";
 import { html } from "./lit-html.js";
@@ -10,15 +10,19 @@ import { pageButton } from "./paging.js";
 import { Query } from "./query.js";
 import { ExpandedRecords, excerpt, keyLink } from "./record.js";
 import { PagedCard, table } from "./table.js";
-import { badge, card, empty, heading } from "./widgets.js";
+import { badge, banner, card, empty, heading } from "./widgets.js";
 
 const PAGE_SIZE = 25;
 const MAX_REQUESTS = 10;
 
+const ALL_REDELIVERED =
+  "A rewind or seek redelivers the records of all pending dead letters, so they need no replay. " +
+  "When the group has caught up, discard them.";
+
 const STATES = {
   PENDING: badge("warn", "Pending"),
   CONSUMED: badge("neutral", "Consumed"),
-  REDELIVERED: badge("neutral", "Redelivered by a seek"),
+  REDELIVERED: badge("neutral", "Redelivered"),
   SOURCE_MISSING: badge("bad", "Original is missing"),
   REPLAYED: badge("neutral", "Replayed"),
   DISCARDED: badge("neutral", "Discarded"),
@@ -58,7 +62,10 @@ export function deadLetterListView({ log = "", name = "", letters = "", from, be
     }
     return { ...page, causes, letters: newestFirst ? page.letters.toReversed() : page.letters };
   });
-  onFewerDeadLetters(log, closed, query.refresh);
+  /** @param {Overview} overview */
+  const pendingIn = ({ deadLetters }) =>
+    deadLetters.find((each) => each.log === log && each.name === name && each.deadLetterLog === letters);
+  onChange(closed, query, (overview) => [pendingIn(overview), committedOffsets(overview, letters)], query.refresh);
 
   /** @param {{from?: bigint, before?: bigint, all?: true}} changed */
   const open = (changed) => () => navigate("dead-letter-list", { ...source, all, ...changed });
@@ -103,13 +110,19 @@ export function deadLetterListView({ log = "", name = "", letters = "", from, be
     );
   }
 
-  return () => [
-    heading("Dead letters", html`Of the group ${groupLink(source)} on ${logLink(log)}, stored in ${logLink(letters)}`, [
-      query.refreshButton(),
-      replayAndDiscardButtons(source, undefined, query.refresh),
-    ]),
-    query.render((page) => [html`<div class="brief">${causesCard(page)}</div>`, listCard(page)]),
-  ];
+  return (overview) => {
+    const pending = pendingIn(overview);
+    const needsReplay = !pending?.redelivered || pending.redelivered < pending.count;
+    const subtitle = html`Of the group ${groupLink(source)} on ${logLink(log)}, stored in ${logLink(letters)}`;
+    return [
+      heading("Dead letters", subtitle, [
+        query.refreshButton(),
+        replayAndDiscardButtons(source, query.refresh, needsReplay),
+      ]),
+      banner("neutral", !needsReplay && ALL_REDELIVERED),
+      query.render((page) => [html`<div class="brief">${causesCard(page)}</div>`, listCard(page)]),
+    ];
+  };
 }
 
 /**
@@ -136,7 +149,11 @@ function deadLetterTable(source, rows, expanded, refresh) {
   const actions = ({ record, state, sourceOffset }) =>
     state === "REPLAYED_OR_DISCARDED"
       ? ""
-      : replayAndDiscardButtons(source, record.offset, refresh, { offset: sourceOffset, key: record.key });
+      : replayAndDiscardButtons(source, refresh, state !== "REDELIVERED", {
+          offset: record.offset,
+          sourceOffset,
+          key: record.key,
+        });
   return table(
     rows,
     [

@@ -6,6 +6,7 @@ import { count, dateTimeInSeconds, duration } from "./format.js";
 import { lagBar, lagOf, lagPlot, lagText, maxLag, millisBehind } from "./lag.js";
 import { logLink, offsetLink, traceLink } from "./links.js";
 import { html } from "./lit-html.js";
+import { rewindButton } from "./rewind.js";
 import { sortableTable, table } from "./table.js";
 import { groupState, pendingDeadLetters } from "./view-groups.js";
 import { badge, banner, card, empty, figures, heading } from "./widgets.js";
@@ -23,8 +24,12 @@ export function groupView({ log = "", name = "" }) {
     const group = overview.groups.find((each) => each.log === log && each.name === name);
     const hasLost = group !== undefined && hasFinding(group, overview, "TRIMMED");
     const logStart = overview.logs.find((each) => each.log === log)?.startOffset ?? 0n;
-    const buttons = group && [hasLost ? skipTrimmedButton(group) : "", pauseOrResumeButton(group, hasLost)];
-    const title = heading(name, html`Consumer group of ${logLink(log)}`, buttons);
+    const buttons = group && [
+      hasLost ? skipTrimmedButton(group) : "",
+      pauseOrResumeButton(group, hasLost),
+      group.isOutbox ? "" : rewindButton(group),
+    ];
+    const title = heading(name, html`${group?.isOutbox ? "Outbox" : "Consumer group"} of ${logLink(log)}`, buttons);
     if (!group) return [title, banner("bad", `Member ${overview.node} does not know this consumer group.`)];
     return [
       title,

@@ -1,9 +1,9 @@
 /** @file The records of one key, or one record, and what each consumer group has done with them. */
-/** @import { Delivery, Trace, TracedRecord, View } from "./types.js" */
+/** @import { Delivery, Overview, Trace, TracedRecord, View } from "./types.js" */
 import { get, READ } from "./api.js";
-import { replayAndDiscardButtons } from "./changes.js";
-import { onFewerDeadLetters } from "./cluster.js";
-import { dateTime, plural, sentence } from "./format.js";
+import { committedOffsets, onChange } from "./cluster.js";
+import { replayAndDiscardButtons } from "./dead-letter-changes.js";
+import { dateTime, dateTimeInSeconds, plural, sentence } from "./format.js";
 import { deadLettersLink, groupLink, href, logLink, offsetLink, traceLink } from "./links.js";
 import { html } from "./lit-html.js";
 import { Query } from "./query.js";
@@ -25,9 +25,12 @@ const STATES = {
   WAITING: badge("warn", "Waiting"),
   DEAD_LETTERED: badge("bad", "Dead-lettered"),
   REPLAYED: badge("neutral", "Replayed"),
+  REDELIVERED: badge("neutral", "Redelivered"),
   DISCARDED: badge("neutral", "Discarded"),
   REPLAYED_OR_DISCARDED: badge("neutral", "Replayed or discarded"),
 };
+
+const OUTDATED = "The dead letters of this log have changed. This trace covers too many records to refresh itself.";
 
 const CAVEATS = html`<p class="muted">A committed record was handled, was passed by a seek, precedes the group's start,
   or has a dead letter that was trimmed or deleted. A waiting record may have been handled since the last commit, or
@@ -38,7 +41,10 @@ export function traceView(params, closed) {
   const { log = "", key = "", before, offset } = params;
   let progress = offset === undefined ? "Scanning from the newest record…" : "Loading…";
 
+  let isOutdated = false;
+
   const query = new Query(async () => {
+    isOutdated = false;
     if (offset !== undefined) return get("trace/offset", { ...READ, log, offset });
     let trace = await get("trace", { ...READ, log, key, before, limit: MAX_MATCHES });
     for (let requests = 1; requests < MAX_REQUESTS && trace.more && trace.records.length < MAX_MATCHES; requests++) {
@@ -55,12 +61,26 @@ export function traceView(params, closed) {
     if (!document.hidden && !query.isLoading && query.value && shouldRefresh(query.value)) void query.refresh();
   }, REFRESH_MILLIS);
   closed.addEventListener("abort", () => clearInterval(timer));
-  onFewerDeadLetters(log, closed, () => query.value && isShort(query.value) && query.refresh());
+  const isCheap = () => query.value !== undefined && isShort(query.value);
+  /** @param {Overview} overview */
+  const deadLetters = (overview) => overview.deadLetters.filter((each) => each.log === log);
+  /** @param {Overview} overview */
+  const endOffset = ({ logs }) => logs.find((each) => each.log === log)?.endOffset;
+  onChange(
+    closed,
+    query,
+    (overview) => [deadLetters(overview), endOffset(overview), committedOffsets(overview, log)],
+    () => isCheap() && query.refresh(),
+  );
+  onChange(closed, query, deadLetters, () => {
+    isOutdated = !isCheap();
+  });
 
   /** @param {Trace} trace */
   const results = (trace) => [
     offset === undefined ? coverage(log, key, trace) : "",
     trace.records.length > 0 ? CAVEATS : "",
+    banner("warn", isOutdated && OUTDATED),
     trace.notes.map((note) => banner("warn", sentence(note))),
     trace.records.map((traced) => recordCard(log, traced, query.refresh)),
   ];
@@ -99,16 +119,26 @@ function coverage(log, key, { fromOffset, toOffset, startOffset, more, records }
     ${more ? older : trimmed}</p>`;
 }
 
+/**
+ * Shows the time in a detail in the browser's time zone. The member writes it in UTC, as the command line prints it.
+ * @param {string} detail @param {bigint | undefined} millis
+ */
+function inLocalTime(detail, millis) {
+  const utc = millis === undefined ? null : new Date(Number(millis)).toJSON();
+  return utc ? detail.replace(utc.replace(/\.\d+/, ""), dateTimeInSeconds(Number(millis))) : detail;
+}
+
 /** @param {string} log @param {TracedRecord} traced @param {() => unknown} refresh */
 function recordCard(log, { record, replayOf, groups }, refresh) {
   /** @param {Delivery} delivery */
-  const detail = ({ name, detail, deadLetter }) =>
-    html`<p>${detail}</p>${deadLetter && deadLettersLink({ log, name, deadLetterLog: deadLetter.log }, "View dead letters")}`;
+  const detail = ({ name, detail, timeMillis, deadLetter }) =>
+    html`<p>${inLocalTime(detail, timeMillis)}</p>${deadLetter && deadLettersLink({ log, name, deadLetterLog: deadLetter.log }, "View dead letters")}`;
   /** @param {Delivery} delivery */
-  const actions = ({ name, state, deadLetter }) =>
+  const actions = ({ name, state, outcome, deadLetter }) =>
     state === "DEAD_LETTERED" && deadLetter
-      ? replayAndDiscardButtons({ log, name, letters: deadLetter.log }, deadLetter.offset, refresh, {
-          offset: record.offset,
+      ? replayAndDiscardButtons({ log, name, letters: deadLetter.log }, refresh, outcome !== "REDELIVERED", {
+          offset: deadLetter.offset,
+          sourceOffset: record.offset,
           key: record.key,
         })
       : "";

@@ -11,6 +11,11 @@ import java.util.function.Function;
 public record SeekRedeliveries(List<SeekHistory.Pass> passes, boolean isTransactional)
     implements Redeliveries {
   @Override
+  public boolean isEmpty() {
+    return passes.stream().map(SeekHistory.Pass::certain).allMatch(all -> all.from() >= all.to());
+  }
+
+  @Override
   public boolean isGuarded(LogRecord letter) {
     return DeadLetterGuard.read(letter).isPresent();
   }

@@ -32,6 +32,8 @@ public final class BrowserFixture {
   private static final ConsumeOptions DEAD_LETTERS =
       ConsumeOptions.DEFAULT.withAttempts(1).withDeadLetters("failed");
 
+  private static volatile boolean isPrinterFixed;
+
   private BrowserFixture() {}
 
   /** Runs until the standard input is closed. */
@@ -70,6 +72,9 @@ public final class BrowserFixture {
         case "trim a reader's records" ->
             reader = trimAheadOfReader(node.createLog("events").join());
         case "let a key wait" -> letKeyWait(node.createLog("hooks").join());
+        case "fail two invoices" -> failInvoices(node.createLog("invoices").join());
+        case "append an invoice" -> node.log("invoices").append("late", 0, message("invoice-late", "{}")).join();
+        case "fix the printer" -> isPrinterFixed = true;
         case "move the reader" -> reader.commit(4).join();
         default -> throw new IllegalArgumentException("unknown command: " + command);
       }
@@ -109,6 +114,17 @@ public final class BrowserFixture {
   private static void failOnLongKey(RaftLog log) {
     append(log, List.of(message("TENANT_WAREHOUSE_MANAGEMENT_".repeat(8), "{\"pages\":12}")));
     log.consume("thumbnails_".repeat(8), DEAD_LETTERS, record -> failIf(true, "not an image"));
+  }
+
+  private static void failInvoices(RaftLog log) {
+    append(log, numbered("invoice", 3));
+    log.consume(
+        "printing",
+        DEAD_LETTERS,
+        record -> {
+          failIf(record.offset() > 0 && !isPrinterFixed, "out of paper");
+          System.out.println("printed " + record.offset());
+        });
   }
 
   private static void letKeyWait(RaftLog log) {

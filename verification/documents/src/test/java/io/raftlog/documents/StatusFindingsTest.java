@@ -19,6 +19,10 @@ class StatusFindingsTest {
   private static final Path PAGE = Path.of("../../docs/operate/troubleshooting.md");
   private static final Path ADVICE =
       Path.of("../../raftlog-admin/src/main/java/io/raftlog/admin/internal/advice");
+
+  /** The sources whose messages preview a change, and are not findings. */
+  private static final List<String> PREVIEWS = List.of("Move.java", "ReplayPlanner.java");
+
   private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"\\\\\\n]|\\\\.)*+)\"");
 
   /** A finding has at least three words. Unlike a remedy, it starts in lower case. */
@@ -55,7 +59,7 @@ class StatusFindingsTest {
   private static List<String> findings() throws IOException {
     List<String> findings = new ArrayList<>();
     try (Stream<Path> files = Files.list(ADVICE)) {
-      for (Path file : files.filter(each -> !each.endsWith("ReplayPlanner.java")).toList()) {
+      for (Path file : files.filter(each -> PREVIEWS.stream().noneMatch(each::endsWith)).toList()) {
         quoted(Files.readString(file))
             .filter(FINDING.asMatchPredicate().and(FRAGMENT.asMatchPredicate().negate()))
             .forEach(findings::add);

@@ -158,6 +158,10 @@ final class GroupWarnings {
           "Log %s is no longer configured. Configure it again to replay them, or discard them"
               .formatted(letters.log());
       remedy = consoleRemedy + " with " + discard;
+    } else if (letters.redelivered() == letters.count()) {
+      consoleRemedy =
+          "A rewind or seek redelivers their records, so they need no replay. When the group has caught up, discard them";
+      remedy = consoleRemedy + " with " + discard;
     } else if (!readers.isEmpty()) {
       remedy =
           readers.stream()
@@ -189,6 +193,9 @@ final class GroupWarnings {
         "group %s of log %s has %s"
             .formatted(
                 letters.name(), letters.log(), Words.count(letters.count(), "pending dead letter"));
+    if (letters.redelivered() > 0 && letters.redelivered() < letters.count()) {
+      fact += " (%s redelivered, which a replay skips)".formatted(letters.redelivered());
+    }
     if (logs.getOrDefault(letters.deadLetterLog(), List.of()).stream()
         .anyMatch(Trims::isNearlyFull)) {
       fact +=

@@ -67,7 +67,16 @@ public final class DeadLetterQueries {
     long logEnd = log == null ? 0 : request.endOffset(log);
     boolean all = request.flag("all");
     ReplayProgress progress = ReplayProgress.of(deadLetterLog, source, request);
-    Redeliveries seeks = log == null ? null : Groups.redeliveries(node, log, source.group());
+    RedeliveredLetters redelivered =
+        log == null
+            ? null
+            : new RedeliveredLetters(
+                log,
+                deadLetterLog,
+                source,
+                Groups.redeliveries(node, log, source.group()),
+                progress,
+                request);
     List<GroupStatus> readers = Groups.processing(deadLetterLog);
     long from =
         Math.max(
@@ -92,6 +101,8 @@ public final class DeadLetterQueries {
     List<DeadLetterView> views = new ArrayList<>();
     for (StoredDeadLetter letter : letters) {
       List<String> committedBy = letter.committedBy(readers);
+      boolean isPending = progress.isPending(letter.offset());
+      boolean isRedelivered = redelivered != null && redelivered.contains(letter);
       views.add(
           new DeadLetterView(
               RecordView.of(letter.content(), request.maxValueBytes()),
@@ -100,10 +111,12 @@ public final class DeadLetterQueries {
               letter.rootCause(),
               DeadLetter.header(letter.description(), DeadLetterFrame.HEADER).orElse(null),
               DeadLetter.header(letter.description(), DeadLetter.INSTANCE).orElse(null),
-              progress.isPending(letter.offset())
-                  ? pendingState(letter, logEnd, seeks, committedBy)
+              isPending
+                  ? pendingState(letter, logEnd, isRedelivered, committedBy)
                   : DeadLetterView.State.REPLAYED_OR_DISCARDED,
-              outcomes.get(letter.offset()),
+              isPending
+                  ? null
+                  : DeadLetterView.Outcome.of(outcomes.get(letter.offset()), isRedelivered),
               committedBy,
               retries.failedGroups(letter.offset())));
     }
@@ -195,17 +208,15 @@ public final class DeadLetterQueries {
   }
 
   private DeadLetterView.State pendingState(
-      StoredDeadLetter letter, long logEnd, @Nullable Redeliveries seeks, List<String> committedBy)
+      StoredDeadLetter letter, long logEnd, boolean isRedelivered, List<String> committedBy)
       throws IOException {
     if (!committedBy.isEmpty()) {
       return DeadLetterView.State.CONSUMED;
     }
-    if (log == null || seeks == null || letter.isStray(log, logEnd, request)) {
+    if (log == null || letter.isStray(log, logEnd, request)) {
       return DeadLetterView.State.SOURCE_MISSING;
     }
-    return seeks.count(letter.description()) > 0
-        ? DeadLetterView.State.REDELIVERED
-        : DeadLetterView.State.PENDING;
+    return isRedelivered ? DeadLetterView.State.REDELIVERED : DeadLetterView.State.PENDING;
   }
 
   public Preview previewReplay(RaftLog log) throws IOException {
@@ -224,7 +235,7 @@ public final class DeadLetterQueries {
             NodeView.Log.of(node, log, false),
             source.group(),
             letters,
-            ReplayPlanner.Options.DEFAULT,
+            ReplayPlanner.Options.ENDPOINT,
             (from, until) ->
                 new Replay(deadLetterLog, source, log, Replay.Audience.FAILED_GROUP, until, request)
                     .plan(from, seeks));
@@ -272,7 +283,8 @@ public final class DeadLetterQueries {
                 .formatted(isUpperBound ? "up to " : "", Words.count(count, "dead letter"), until)),
         count,
         List.of(Preview.Step.of(Route.DISCARD_BEFORE, until)),
-        isUpperBound);
+        isUpperBound,
+        0);
   }
 
   /** Rejects a mistyped group. A removed group is known as long as it has dead letters. */

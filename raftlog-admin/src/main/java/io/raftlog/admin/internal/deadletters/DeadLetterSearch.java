@@ -42,7 +42,11 @@ public final class DeadLetterSearch {
    * happened to the dead letter.
    */
   public record Found(
-      TraceView.Failed letter, StoredDeadLetter stored, boolean isPending, String remark) {}
+      TraceView.Failed letter,
+      StoredDeadLetter stored,
+      boolean isPending,
+      boolean isRedelivered,
+      String remark) {}
 
   private record Target(String group, long offset) {}
 
@@ -101,10 +105,7 @@ public final class DeadLetterSearch {
     return Optional.ofNullable(found.get(new Target(group, offset)));
   }
 
-  /**
-   * Returns whether the found dead letters that are no longer pending were replayed or discarded,
-   * where the source log proves it.
-   */
+  /** Returns what became of the records of the found dead letters, where the logs prove it. */
   public Map<TraceView.Failed, DeadLetterView.Outcome> outcomes() throws IOException {
     Map<String, List<Found>> settledByLog =
         found.values().stream()
@@ -120,6 +121,11 @@ public final class DeadLetterSearch {
           outcomes.put(each.letter(), outcome);
         }
       }
+    }
+    for (Found each : found.values()) {
+      outcomes.compute(
+          each.letter(),
+          (letter, byCopy) -> DeadLetterView.Outcome.of(byCopy, each.isRedelivered()));
     }
     return outcomes;
   }
@@ -188,19 +194,27 @@ public final class DeadLetterSearch {
     DeadLetterSearch retries =
         ofRetries(node, deadLetterLog, followsRetries ? letters : List.of(), readers, request);
     notes.addAll(retries.notes);
+    Map<DeadLetterSource, RedeliveredLetters> redelivered = new HashMap<>();
     for (StoredDeadLetter letter : letters) {
-      boolean isPending =
-          progress
+      ReplayProgress ofGroup =
+          progress.computeIfAbsent(
+              letter.source(), source -> ReplayProgress.of(deadLetterLog, source, request));
+      boolean isRedelivered =
+          redelivered
               .computeIfAbsent(
-                  letter.source(), source -> ReplayProgress.of(deadLetterLog, source, request))
-              .isPending(letter.offset());
+                  letter.source(),
+                  source ->
+                      new RedeliveredLetters(
+                          log, deadLetterLog, source, seeksOf(source), ofGroup, request))
+              .contains(letter);
       found.merge(
           new Target(letter.source().group(), letter.sourceOffset().orElseThrow()),
           new Found(
               new TraceView.Failed(deadLetterLog.id(), letter.offset(), letter.rootCause()),
               letter,
-              isPending,
-              remark(letter, readers, retries.failedGroups(letter.offset()))),
+              ofGroup.isPending(letter.offset()),
+              isRedelivered,
+              remark(letter, readers, retries.failedGroups(letter.offset()), isRedelivered)),
           (first, second) ->
               first.stored().content().timestamp() > second.stored().content().timestamp()
                   ? first
@@ -234,16 +248,17 @@ public final class DeadLetterSearch {
     return Instant.ofEpochMilli(oldest).minus(CLOCK_SKEW);
   }
 
-  private String remark(
-      StoredDeadLetter letter, List<GroupStatus> readers, List<String> failedAgainIn) {
+  private Redeliveries seeksOf(DeadLetterSource source) {
+    return seeks.computeIfAbsent(source.group(), group -> Groups.redeliveries(node, log, group));
+  }
+
+  private static String remark(
+      StoredDeadLetter letter,
+      List<GroupStatus> readers,
+      List<String> failedAgainIn,
+      boolean isRedelivered) {
     List<String> groups = new ArrayList<>(letter.committedBy(readers));
     groups.removeAll(failedAgainIn);
-    boolean isRedelivered =
-        seeks
-                .computeIfAbsent(
-                    letter.source().group(), group -> Groups.redeliveries(node, log, group))
-                .count(letter.description())
-            > 0;
     return (groups.isEmpty() ? "" : ", committed there by " + String.join(", ", groups))
         + (failedAgainIn.isEmpty() ? "" : ", failed again in " + String.join(", ", failedAgainIn))
         + (isRedelivered ? ", from before a seek that redelivers the record" : "");

@@ -4,6 +4,7 @@ import io.raftlog.RaftLog;
 import io.raftlog.StartAt;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.Subscription;
+import io.raftlog.SubscriptionFencedException;
 import io.raftlog.SubscriptionStatus;
 import io.raftlog.admin.internal.node.AdminCall;
 import io.raftlog.internal.shared.deadletters.DeadLetterSource;
@@ -89,10 +90,24 @@ final class SingleReplays {
     return claim(SubscriptionKind.RESERVATION, offset);
   }
 
-  /** Marks a record as replayed or discarded, and removes its reservation (step 5). */
-  void finish(long offset, Subscription reservation) throws IOException {
-    claim(SubscriptionKind.REPLAYED, offset).close();
-    request.awaitChange(reservation.remove());
+  /**
+   * Marks a record as replayed or discarded, and removes its reservation (step 5). Returns false if
+   * another request has taken over the reservation. That request may append a copy.
+   */
+  boolean finish(long offset, Subscription reservation) throws IOException {
+    try {
+      claim(SubscriptionKind.REPLAYED, offset).close();
+    } catch (SubscriptionFencedException e) {
+      // A concurrent request has created the same mark first.
+    }
+    // A removal also succeeds if the subscription is already gone.
+    boolean exists = offsets(SubscriptionKind.RESERVATION).contains(offset);
+    try {
+      request.awaitChange(reservation.remove());
+      return exists;
+    } catch (SubscriptionFencedException e) {
+      return false;
+    }
   }
 
   /**

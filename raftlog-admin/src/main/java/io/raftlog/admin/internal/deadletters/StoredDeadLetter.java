@@ -13,7 +13,9 @@ import io.raftlog.internal.shared.deadletters.DeadLetterFrame;
 import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * A dead-letter record ({@code content}), and the record whose headers name its source ({@code
@@ -62,6 +64,18 @@ public record StoredDeadLetter(LogRecord content, LogRecord description, DeadLet
     return RecordOrigin.ofEarlierReplay(content, source)
         .map(origin -> Long.toString(origin.offset()))
         .or(() -> DeadLetter.header(description, DeadLetter.OFFSET));
+  }
+
+  /**
+   * Identifies the source record. The result includes a hash of the content, because a restored or
+   * recreated log reuses offsets.
+   */
+  String origin() {
+    return "%s/%s/%x"
+        .formatted(
+            originalOffset().orElse("unknown-" + content.offset()),
+            UUID.nameUUIDFromBytes(content.payloadBytes()),
+            Objects.hashCode(content.key()));
   }
 
   public static Optional<Long> offsetHeader(LogRecord record, String name) {

@@ -136,7 +136,8 @@ public final class Groups {
                                 deadLetterLog.id(),
                                 count,
                                 end,
-                                node.findLog(source).isEmpty()))));
+                                node.findLog(source).isEmpty(),
+                                0))));
     all.removeIf(each -> !backlog.storedSources().contains(each.log()));
     return all;
   }

@@ -5,6 +5,8 @@ import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.StartAt;
 import io.raftlog.SubscriptionStatus;
+import io.raftlog.admin.internal.advice.Move;
+import io.raftlog.admin.internal.protocol.MovePreview;
 import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.ProblemException;
 import io.raftlog.admin.internal.protocol.Protocol;
@@ -12,10 +14,14 @@ import io.raftlog.internal.shared.RewindAdvice;
 import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import io.raftlog.internal.shared.subscriptions.SubscriptionKind;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** Executes the requests that move, pause, resume or remove a subscription. Thread-safe. */
+/** Serves the requests that move, pause, resume or remove a subscription. Thread-safe. */
 public final class SubscriptionChanges {
   private SubscriptionChanges() {}
 
@@ -44,6 +50,30 @@ public final class SubscriptionChanges {
     boolean mayRewind =
         offset == null ? action.equals("remove") : offset < log.status().endOffset();
     return new NodeView.Done(log.id(), offset, mayRewind ? RewindAdvice.SKIPS_APPLIED : null);
+  }
+
+  /** Describes a rewind or a seek, and changes nothing. */
+  public static MovePreview preview(RaftLogNode node, RaftLog log, AdminCall request)
+      throws IOException {
+    Move move =
+        switch (request.required("action")) {
+          case "rewind" -> Move.REWIND;
+          case "seek" -> Move.SEEK;
+          default -> throw new IllegalArgumentException("action must be rewind or seek");
+        };
+    Optional<Long> offset = request.number("offset", 0, Long.MAX_VALUE);
+    Optional<Long> since = request.number("sinceMillis", 0, Long.MAX_VALUE);
+    if (Collections.frequency(
+            List.of(offset.isPresent(), since.isPresent(), request.flag("earliest")), true)
+        != 1) {
+      throw new IllegalArgumentException("specify one of offset, sinceMillis and earliest=true");
+    }
+    request.await(log.endOffset(Consistency.LINEARIZABLE));
+    long atTime =
+        since.isEmpty() ? 0 : request.awaitRead(log.offsetAt(Instant.ofEpochMilli(since.get())));
+    NodeView.Log status = NodeView.Log.of(node, log, false);
+    long to = offset.orElse(Math.max(atTime, status.startOffset()));
+    return move.preview(status, request.required("name"), to, "");
   }
 
   /**

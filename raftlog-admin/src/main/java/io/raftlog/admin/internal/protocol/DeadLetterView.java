@@ -37,10 +37,23 @@ public record DeadLetterView(
     REPLAYED_OR_DISCARDED
   }
 
-  /** Whether the source log has a replayed copy of a dead letter that is no longer pending. */
+  /** What became of the record of a dead letter. */
   public enum Outcome {
+    /** The source log has a replayed copy. */
     REPLAYED,
-    DISCARDED
+    /** The source log has no copy, and no seek is known to redeliver the record. */
+    DISCARDED,
+    /** No copy was found, and none is needed, because a later seek redelivers the record. */
+    REDELIVERED;
+
+    /**
+     * Returns a dead letter's outcome, or null if it is unknown.
+     *
+     * @param byCopy what the search for a copy has proved, if anything
+     */
+    public static @Nullable Outcome of(@Nullable Outcome byCopy, boolean isRedelivered) {
+      return isRedelivered && byCopy != REPLAYED ? REDELIVERED : byCopy;
+    }
   }
 
   /**

@@ -52,6 +52,9 @@ public record GroupsView(
   /**
    * The pending records of one group in one dead-letter log, all before {@code endOffset}. {@code
    * sourceRemoved} means that the source log was removed from the node's builder.
+   *
+   * @param redelivered how many of them need no replay, because a seek redelivers their records; 0
+   *     if there are too many to check
    */
   public record DeadLetters(
       String log,
@@ -59,7 +62,13 @@ public record GroupsView(
       String deadLetterLog,
       long count,
       long endOffset,
-      boolean sourceRemoved) {}
+      boolean sourceRemoved,
+      long redelivered) {
+    public DeadLetters withRedelivered(long newRedelivered) {
+      return new DeadLetters(
+          log, name, deadLetterLog, count, endOffset, sourceRemoved, newRedelivered);
+    }
+  }
 
   public Optional<Group> group(String log, String name) {
     return groups.stream()

@@ -7,10 +7,12 @@ import java.util.List;
  *
  * @param letters the number of dead letters that would be replayed or discarded
  * @param upperBound whether the real number may be lower, because counting would take too long
+ * @param redelivered the number of dead letters that a replay would skip as redelivered
  */
-public record Preview(String text, long letters, List<Step> steps, boolean upperBound) {
+public record Preview(
+    String text, long letters, List<Step> steps, boolean upperBound, long redelivered) {
   public Preview(String text, long letters, List<Step> steps) {
-    this(text, letters, steps, false);
+    this(text, letters, steps, false, 0);
   }
 
   /**

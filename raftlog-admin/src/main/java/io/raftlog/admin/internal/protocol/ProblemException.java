@@ -21,6 +21,13 @@ public final class ProblemException extends RuntimeException {
         "log %s has no subscription \"%s\"; see `raftlog subscriptions`".formatted(log, group));
   }
 
+  public static ProblemException ofOffsetBeyondEnd(String log, long offset, long endOffset) {
+    return new ProblemException(
+        Problem.Kind.REFUSED,
+        "offset %s is beyond the end of log %s, which is at offset %s"
+            .formatted(offset, log, endOffset));
+  }
+
   public static ProblemException ofNotPending(
       String log, String group, String deadLetterLog, long offset) {
     return new ProblemException(

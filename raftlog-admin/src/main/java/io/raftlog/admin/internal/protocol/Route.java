@@ -59,6 +59,8 @@ public final class Route<T> {
       post("machine", NodeView.Done.class, Load.CONTROL);
 
   public static final Route<GroupsView> GROUPS = get("groups", GroupsView.class, Load.CONTROL);
+  public static final Route<MovePreview> PREVIEW_MOVE =
+      get("subscriptions/preview", MovePreview.class, Load.CONTROL);
   public static final Route<NodeView.Done> CHANGE_SUBSCRIPTION =
       post("subscriptions", NodeView.Done.class, Load.CONTROL);
 

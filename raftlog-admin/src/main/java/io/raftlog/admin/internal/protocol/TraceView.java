@@ -34,6 +34,8 @@ public record TraceView(
     /** The committed offset has passed the record, which was handled or skipped. */
     COMMITTED,
     WAITING,
+
+    /** The record has a pending dead letter. */
     DEAD_LETTERED,
     /** The record's dead letter is no longer pending, and its replayed copy was found. */
     REPLAYED,
@@ -51,8 +53,10 @@ public record TraceView(
    * A record's state in one group. {@code position} is the committed offset of the record's slice,
    * and {@code skipped} tells that a skip of the record was found.
    *
-   * @param outcome in the state {@code REPLAYED_OR_DISCARDED}, which of the two has happened, if
-   *     the log proves it
+   * @param outcome what became of the record after its dead letter, if the logs prove it. In the
+   *     state {@code DEAD_LETTERED}, it can only be {@code REDELIVERED}
+   * @param timeMillis the time of the skip, or of a waiting key's next attempt, which {@code
+   *     detail} gives in UTC and whole seconds
    */
   public record Delivery(
       String name,
@@ -61,6 +65,7 @@ public record TraceView(
       State state,
       DeadLetterView.@Nullable Outcome outcome,
       String detail,
+      @Nullable Long timeMillis,
       @Nullable Failed deadLetter,
       @Nullable Long copyOffset,
       boolean skipped) {
@@ -72,6 +77,7 @@ public record TraceView(
           State.REPLAYED,
           null,
           "copy at offset %s; %s".formatted(offset, detail),
+          timeMillis,
           deadLetter,
           offset,
           skipped);

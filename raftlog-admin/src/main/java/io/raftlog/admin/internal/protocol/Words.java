@@ -18,6 +18,10 @@ public final class Words {
     return count + " " + noun + (count == 1 ? "" : "s");
   }
 
+  public static String subscription(String log, String name) {
+    return "subscription \"%s\" on log \"%s\"".formatted(name, log);
+  }
+
   /** Formats a constant as lower-case words. */
   public static String of(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ');

@@ -93,7 +93,7 @@ class GroupFindingsTest {
   @Test
   void shouldSayThatDeadLettersMayBeLostOnlyInANearlyFullLog() {
     GroupsView.DeadLetters letters =
-        new GroupsView.DeadLetters("source", "g", "orders", 3, 200, false);
+        new GroupsView.DeadLetters("source", "g", "orders", 3, 200, false, 0);
     GroupsView view = new GroupsView(List.of(), List.of(letters), List.of());
 
     assertThat(Finding.texts(GroupWarnings.of(view, nodes("g", 200, "{'maxBytes': 1000}", ""))))

@@ -10,6 +10,13 @@ import io.raftlog.RaftLog;
  */
 public interface Redeliveries {
   /**
+   * Tells whether {@link #count} is 0 for every dead-letter record.
+   *
+   * @return true if no seek is known to redeliver any record
+   */
+  boolean isEmpty();
+
+  /**
    * Tells whether the group is known to keep its offsets in a database.
    *
    * @return false until a consumer has checked the group's database
