@@ -14,6 +14,8 @@ import java.util.function.LongPredicate;
  * cursor has advanced, so that slow reads cannot stop both. After a slow pass, the front gets equal
  * time. A new owner begins with the pass, so that a waiting record that crashes the process does so
  * before the slice commits anything else, and {@link Attempts} can find it.
+ *
+ * <p>Most retries wait again. A pass therefore reads one record at a time, until a record succeeds.
  */
 final class KeyTurns {
   private static final long TURN_NANOS = 2 * Timings.TICK_NANOS;
@@ -69,7 +71,8 @@ final class KeyTurns {
     long next = keys.firstDue(passOffset, now);
     next = next == NONE_DUE ? keys.firstDue(0, now) : next;
     if (next != NONE_DUE) {
-      movePassTo(next, now);
+      // An interrupted pass needs whole reads, or a slow link would allow one record for each turn.
+      movePassTo(next, passOffset == 0, now);
       beginTurn(now, TURN_NANOS);
     }
   }
@@ -84,15 +87,18 @@ final class KeyTurns {
       beginTurn(now, Math.max(TURN_NANOS, now - turnStartNanos));
       return;
     }
-    movePassTo(next, now);
+    movePassTo(next, !slice.isStreaming(), now);
     if (isOver) {
       beginTurn(now, TURN_NANOS);
     }
   }
 
-  private void movePassTo(long offset, long now) {
+  private void movePassTo(long offset, boolean probes, long now) {
     if (keys.joinPass(offset, now) || offset != slice.position()) {
       slice.moveTo(offset);
+      if (probes) {
+        slice.probe();
+      }
     }
   }
 

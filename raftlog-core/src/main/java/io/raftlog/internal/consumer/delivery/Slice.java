@@ -107,6 +107,7 @@ public final class Slice {
   final BatchLimit batchLimit;
   final LongWait longWait;
   final KeyTurns turns;
+  final ReadPace pace = new ReadPace();
 
   /** The consumer's step in which the slice began to wait for a thread, or the maximum value. */
   long readyStep = Long.MAX_VALUE;
@@ -126,6 +127,9 @@ public final class Slice {
    * then may a client increase the size of its reads for this slice.
    */
   private boolean isStreaming;
+
+  /** Whether the next read fetches only one record, because that record may well wait again. */
+  private boolean isProbing;
 
   /**
    * Why the read at the cursor failed. The failure is processed only after all earlier records have
@@ -229,6 +233,15 @@ public final class Slice {
     return isStreaming;
   }
 
+  boolean isProbing() {
+    return isProbing;
+  }
+
+  /** Limits the next read to one record. */
+  void probe() {
+    isProbing = true;
+  }
+
   boolean hasRecords() {
     return !chunks.isEmpty();
   }
@@ -306,6 +319,7 @@ public final class Slice {
       recordCount += records.size();
     }
     cursor = nextOffset;
+    isProbing = false;
   }
 
   void readFailed(Throwable cause) {
@@ -356,6 +370,8 @@ public final class Slice {
     recordCount = 0;
     readFailure = null;
     isStreaming = false;
+    isProbing = false;
+    pace.reset();
     cursor = offset;
     position = offset;
   }
@@ -410,6 +426,11 @@ public final class Slice {
 
   boolean isIdle() {
     return state instanceof Idle;
+  }
+
+  /** Whether the slice is handling its records, or would do so if a thread were free. */
+  boolean isWorking() {
+    return !isRetired() && !(state instanceof Waiting);
   }
 
   boolean isWriting(Write what) {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A slow or blocked slice falls behind and then uses a separate read, so it delays no other
  * slice. Since every read scans the log, slices share a read again as soon as they are close to
- * each other.
+ * each other. {@link ReadPace} keeps the other slices from drifting apart in a backlog.
  *
  * <p>Two rules keep the slices together when one slice is slow or blocked:
  *
@@ -62,7 +62,7 @@ public final class SliceReads {
    * The maximum distance, in offsets, between slices that share a read. A slice that is further
    * than this from the log's end counts as having a backlog.
    */
-  private static final int NEAR_OFFSETS = 8_192;
+  static final int NEAR_OFFSETS = 8_192;
 
   /**
    * Each delivery costs a step over all slices, so a read should bring each slice a few records.
@@ -130,8 +130,8 @@ public final class SliceReads {
       boolean mayGrow = call.log().isRemote() && readers.stream().anyMatch(Slice::isStreaming);
       int perSlice = Math.max(MIN_RECORDS_PER_SLICE, call.handling().maxRecords());
       int forAllSlices = Math.min(NEAR_OFFSETS, readers.size() * perSlice);
-      ReadOptions options =
-          READ.withMaxRecords(Math.max(forAllSlices, mayGrow ? size.records() : READ_RECORDS));
+      int wanted = Math.max(forAllSlices, mayGrow ? size.records() : READ_RECORDS);
+      ReadOptions options = READ.withMaxRecords(readers.get(0).isProbing() ? 1 : wanted);
       this.result = call.ports().read(call.log(), from, options, lease, filterOf(readers, cursors));
     }
 
@@ -235,7 +235,13 @@ public final class SliceReads {
 
   /** Begins the reads that are needed, and cancels the others. */
   public void fetch(int freeThreads) {
-    slices.forEach(this::maybeDropWaitingRecords);
+    long now = call.nowNanos();
+    for (Slice slice : slices) {
+      maybeDropWaitingRecords(slice);
+      if (!slice.hasRecords()) {
+        slice.pace.finished(now);
+      }
+    }
     for (Read read : inFlight) {
       if (!read.servesAny()) {
         read.cancel();
@@ -246,21 +252,42 @@ public final class SliceReads {
     }
     boolean mayScanInParallel = false;
     boolean awaitsClaims = awaitsClaims();
+    long delayedCursor = -1;
     for (Slice slice : unserved()) {
       if (!needsRead(slice) || isServed(slice)) {
+        continue;
+      }
+      if (slice.isProbing()) {
+        start(List.of(slice));
+        continue;
+      }
+      // Decide once for each cursor, because a decision visits all slices.
+      if (!slice.pace.isQuiet() && (slice.cursor() == delayedCursor || mustWait(slice, now))) {
+        delayedCursor = slice.cursor();
         continue;
       }
       if (awaitsClaims && !slice.isStreaming() && hasBacklog(slice.cursor())) {
         continue;
       }
       if (hasBacklog(slice.cursor()) && inFlight.stream().anyMatch(read -> hasBacklog(read.from))) {
-        mayScanInParallel = mayScanInParallel || parallelScans.isDue(call.nowNanos());
+        mayScanInParallel = mayScanInParallel || parallelScans.isDue(now);
         if (!mayScanInParallel) {
           continue;
         }
       }
-      readNear(slice.cursor());
+      readNear(slice.cursor(), slice.pace.isQuiet() && isAnyDelayedAt(slice.cursor(), now));
     }
+  }
+
+  private boolean mustWait(Slice slice, long now) {
+    return hasBacklog(slice.cursor()) && ReadPace.mustWait(slice, slices, this::hasSpace, now);
+  }
+
+  private boolean isAnyDelayedAt(long cursor, long now) {
+    return slices.stream()
+        .filter(slice -> slice.cursor() == cursor && !slice.pace.isQuiet())
+        .limit(1)
+        .anyMatch(slice -> mustWait(slice, now));
   }
 
   /**
@@ -353,7 +380,7 @@ public final class SliceReads {
     return lastLease != null && lastLease.isBudgetTight();
   }
 
-  private void readNear(long offset) {
+  private void readNear(long offset, boolean isOnlyForQuietSlices) {
     long first = offset;
     if (offset >= call.log().endOffset()) {
       // Cancel the other reads that wait at the end of the log. One read can wait for all slices
@@ -368,10 +395,14 @@ public final class SliceReads {
     long from = first;
     List<Slice> readers = unserved();
     readers.removeIf(slice -> slice.cursor() < from || slice.cursor() - offset >= NEAR_OFFSETS);
-    if (readers.isEmpty()) {
-      // A handler thread has just marked the slice for release, so there is nothing to read.
-      return;
+    readers.removeIf(slice -> slice.isProbing() || (isOnlyForQuietSlices && !slice.pace.isQuiet()));
+    // The list is empty if a handler thread has just marked the slice for release.
+    if (!readers.isEmpty()) {
+      start(readers);
     }
+  }
+
+  private void start(List<Slice> readers) {
     Read read = new Read(readers);
     inFlight.add(read);
     var unused = read.result.whenComplete((result, thrown) -> wakeUp.run());
@@ -435,6 +466,7 @@ public final class SliceReads {
           read.users++;
           read.records += records.size();
         }
+        slice.pace.received(!records.isEmpty(), next - read.from, read.arrivedNanos);
         slice.received(records, next, read::release);
       }
     }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ class SharedReadsTest {
   private long endOffset = 1_000_000;
   private long bytesPerRead = BYTES_PER_READ;
   private long nowNanos;
+  private int quietSlice = -1;
 
   @SuppressWarnings("FutureReturnValueIgnored") // The fake log returns the future to its caller.
   private final ConsumeCall call =
@@ -97,6 +99,7 @@ class SharedReadsTest {
 
     for (int i = 0; i < 100; i++) {
       slices.stream().skip(2).forEach(this::handleChunk);
+      tick();
     }
 
     assertThat(slices.get(1).chunkCount()).isEqualTo(2);
@@ -113,6 +116,7 @@ class SharedReadsTest {
 
     for (int i = 0; i < 10; i++) {
       slices.stream().skip(2).forEach(this::handleChunk);
+      tick();
     }
 
     assertThat(slices.get(1).chunkCount()).isEqualTo(1);
@@ -160,6 +164,50 @@ class SharedReadsTest {
     assertThat(requests).hasSize(1);
   }
 
+  @Test
+  void shouldScanABacklogOnceForSlicesWithDifferentAmountsOfWork() {
+    own(SLICES);
+
+    work(1_000, index -> 4 + index);
+
+    assertThat(slices).allMatch(slice -> slice.cursor() > 40 * RECORDS_PER_READ);
+    assertThat(requests).extracting(Request::from).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void shouldStopWaitingForSlicesThatAreMuchSlower() {
+    own(SLICES);
+
+    work(1_000, index -> index < 2 ? 2 : 100);
+
+    assertThat(slices.get(0).cursor()).isGreaterThan(450 * RECORDS_PER_READ);
+  }
+
+  @Test
+  void shouldLetAQuietSlicePassTheOthers() {
+    quietSlice = 3;
+    own(SLICES);
+
+    work(100, index -> 10);
+
+    assertThat(slices.get(3).cursor()).isGreaterThan(90 * RECORDS_PER_READ);
+    assertThat(slices.get(4).cursor()).isLessThan(15 * RECORDS_PER_READ);
+  }
+
+  /** Gives each slice a thread, which needs a number of ticks for each chunk. */
+  private void work(int ticks, IntUnaryOperator ticksPerChunk) {
+    int[] spent = new int[SLICES];
+    for (int i = 0; i < ticks; i++) {
+      tick();
+      for (Slice slice : slices) {
+        if (slice.hasRecords() && ++spent[slice.index] == ticksPerChunk.applyAsInt(slice.index)) {
+          spent[slice.index] = 0;
+          handleChunk(slice);
+        }
+      }
+    }
+  }
+
   private void readAheadForBatchesOf(int maxBatch) {
     Handling handling = new Handling(maxBatch, records -> {});
     reads =
@@ -196,6 +244,7 @@ class SharedReadsTest {
   private void drainAllButFirstSlice(int rounds) {
     for (int i = 0; i < rounds; i++) {
       slices.stream().skip(1).forEach(this::handleChunk);
+      tick();
     }
   }
 
@@ -203,6 +252,11 @@ class SharedReadsTest {
     if (slice.hasRecords()) {
       slice.advancePast(slice.firstChunk().nextOffset() - 1);
     }
+    step();
+  }
+
+  private void tick() {
+    nowNanos += Timings.TICK_NANOS;
     step();
   }
 
@@ -218,6 +272,7 @@ class SharedReadsTest {
     List<LogRecord> records =
         LongStream.range(from, from + RECORDS_PER_READ)
             .filter(offset -> filter == null || filter.accepts(offset, offset))
+            .filter(offset -> offset % SLICES != quietSlice)
             .mapToObj(
                 offset ->
                     new LogRecord(offset, 0, "p", offset, null, List.of(), ByteBuffer.allocate(0)))

@@ -10,6 +10,7 @@ import io.raftlog.internal.port.LogPort;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A handler thread can retire its slice at any moment, for example after a seek. */
@@ -18,10 +19,10 @@ class SliceReadsTest {
 
   @Test
   void shouldStartNoReadForASliceThatIsRetiredAfterItWasSelected() {
-    // given: the call has no ports, so a read would throw
+    // given: the ports have only a clock, so a read would throw
     ConsumeCall call =
         new ConsumeCall(
-            null,
+            FakePorts.call(ConsumeOptions.DEFAULT, Map.of()).ports(),
             logThatRetiresSlices(),
             SubscriptionId.of("billing"),
             ConsumeOptions.DEFAULT,
