@@ -167,10 +167,10 @@ public record ReadOptions(
   }
 
   /**
-   * Returns a copy that reads only the records with one key. The read scans the log until it finds
-   * such a record, so an empty result still means that it has reached the end. It needs no key
-   * index, and a client downloads only the key's records. With {@link #withWaitFor}, it waits for a
-   * record with that key.
+   * Returns a copy that reads only the records with one key. The read continues until it finds such
+   * a record, so an empty result still means that it has reached the end. It uses the log's key
+   * index if there is one, and otherwise scans the log. A client downloads only the key's records.
+   * With {@link #withWaitFor}, it waits for a record with that key.
    *
    * @param newKey the key's bytes, which are copied
    * @return the changed options

@@ -18,8 +18,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read of one key. One scan covers a few megabytes of the log, so the read repeats it until it
- * has a record, or has reached the end and waited there as long as its options say. Thread-safe.
+ * A read of one key. One scan covers a few megabytes of the log, or as much as the {@linkplain
+ * IndexedReads key index} has, so the read repeats it until it has a record, or has reached the end
+ * and waited there as long as its options say. Thread-safe.
  */
 final class KeyRead {
   private final LogPort log;
@@ -59,7 +60,8 @@ final class KeyRead {
   /** Scans once, so the result may be empty before the end of the log. */
   static CompletableFuture<ReadResult> scan(
       LogPort log, ByteBuffer key, long offset, ReadOptions options, @Nullable ReadLease lease) {
-    SliceFilter filter = SliceFilter.ofKey(Slicing.hashOf(key.duplicate(), offset));
+    SliceFilter filter =
+        SliceFilter.ofKey(Slicing.hashOf(key.duplicate(), offset)).withKeys(List.of(key));
     return Futures.mapRead(
         ObservedReads.read(log, offset, options, lease, filter),
         found -> {

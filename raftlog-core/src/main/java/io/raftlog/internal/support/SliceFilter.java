@@ -1,8 +1,10 @@
 package io.raftlog.internal.support;
 
 import io.raftlog.ConsumeOptions;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -17,10 +19,14 @@ public final class SliceFilter {
   /** The first offset of a slice that is not wanted. */
   public static final long UNWANTED = Long.MAX_VALUE;
 
+  /** The maximum number of {@link #keys}. */
+  public static final int MAX_KEYS = 64;
+
   private static final long ANY_KEY = -1;
 
   private final long[] firstOffsets;
   private final long keyHash;
+  private final List<ByteBuffer> keys;
 
   /**
    * Creates a filter.
@@ -39,6 +45,7 @@ public final class SliceFilter {
     }
     this.firstOffsets = new long[slices];
     this.keyHash = ANY_KEY;
+    this.keys = List.of();
     Arrays.fill(firstOffsets, UNWANTED);
     cursors.forEach((slice, offset) -> firstOffsets[slice] = offset);
   }
@@ -48,12 +55,13 @@ public final class SliceFilter {
    * must not change the array afterwards.
    */
   public SliceFilter(long[] firstOffsets) {
-    this(firstOffsets, ANY_KEY);
+    this(firstOffsets, ANY_KEY, List.of());
   }
 
-  private SliceFilter(long[] firstOffsets, long keyHash) {
+  private SliceFilter(long[] firstOffsets, long keyHash, List<ByteBuffer> keys) {
     this.firstOffsets = firstOffsets;
     this.keyHash = keyHash;
+    this.keys = keys;
   }
 
   /**
@@ -61,7 +69,25 @@ public final class SliceFilter {
    * accept other records too, so the reader must compare the keys.
    */
   public static SliceFilter ofKey(long keyHash) {
-    return new SliceFilter(new long[1], keyHash);
+    return new SliceFilter(new long[1], keyHash, List.of());
+  }
+
+  /** Returns a copy with {@link #keys}, whose buffers must not change afterwards. */
+  public SliceFilter withKeys(List<ByteBuffer> newKeys) {
+    if (newKeys.size() > MAX_KEYS) {
+      throw new IllegalArgumentException(
+          "a read may name at most %s keys, but named %s".formatted(MAX_KEYS, newKeys.size()));
+    }
+    return new SliceFilter(firstOffsets, keyHash, newKeys.stream().distinct().toList());
+  }
+
+  /**
+   * The only keys that the reader needs, or an empty list if it needs all accepted records. A
+   * member with a key index may then return just the records of these keys, whatever their slices'
+   * first offsets. A scan ignores the keys.
+   */
+  public List<ByteBuffer> keys() {
+    return keys;
   }
 
   public OptionalLong keyHash() {
@@ -86,7 +112,7 @@ public final class SliceFilter {
   /** Returns the filter with which a reader continues at an offset. */
   public SliceFilter from(long offset) {
     return new SliceFilter(
-        Arrays.stream(firstOffsets).map(first -> Math.max(first, offset)).toArray(), keyHash);
+        Arrays.stream(firstOffsets).map(first -> Math.max(first, offset)).toArray(), keyHash, keys);
   }
 
   /** Tests a record by its {@linkplain Slicing#hashOf hash}. */
