@@ -2,25 +2,33 @@ package io.raftlog;
 
 import static io.raftlog.ElasticCluster.soon;
 import static io.raftlog.TestCluster.get;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.internal.shared.ReplicaReport;
+import io.raftlog.internal.support.Slicing;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spi.KeyIndex;
 import io.raftlog.spi.NodeStorage;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,7 +83,8 @@ class IndexedReadsTest {
     SubscribeOptions options = SubscribeOptions.DEFAULT.withKey("acme");
 
     try (Feed feed =
-        logOf(instance).subscribe(StartAt.earliest(), options, each -> offsets.add(each.offset()))) {
+        logOf(instance)
+            .subscribe(StartAt.earliest(), options, each -> offsets.add(each.offset()))) {
       get(feed.caughtUp());
       long live = appendAmongOthers("acme");
       get(feed.caughtUp());
@@ -117,6 +126,62 @@ class IndexedReadsTest {
 
     assertThat(readAll(member, 0, ACME)).containsExactly(offset);
     soon(() -> drops.get() > 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"member", "client"})
+  void shouldFindTheRecordsOfAReturningKeyThroughTheIndex(String instance) {
+    List<Long> waiting = Stream.of("acme", "acme", "acme").map(this::appendAmongOthers).toList();
+
+    assertThat(waitAndReturn(logOf(instance))).isEqualTo(waiting);
+    assertThat(listed).containsAll(waiting.subList(1, 3));
+  }
+
+  @Test
+  void shouldReturnTheRecordsOfAKeyThatHasWaitedForAnotherWithTheSameHash() {
+    List<String> twins = keysWithTheSameHash();
+    List<Long> waiting =
+        Stream.of(0, 1, 0).map(twin -> appendAmongOthers(twins.get(twin))).toList();
+
+    assertThat(waitAndReturn(member)).isEqualTo(waiting);
+  }
+
+  /** Lets all keys but one wait until the group is at the end. Returns what it then handles. */
+  private List<Long> waitAndReturn(RaftLog log) {
+    AtomicBoolean isDown = new AtomicBoolean(true);
+    List<Long> returned = new CopyOnWriteArrayList<>();
+    ConsumerFeed feed =
+        log.consume(
+            "g",
+            ConsumeOptions.DEFAULT.withSlices(2).withLease(Duration.ofMinutes(1)),
+            record -> {
+              if (record.keyText().equals("other")) {
+                return;
+              }
+              if (isDown.get()) {
+                throw RetryLaterException.forKey("down", Duration.ZERO);
+              }
+              returned.add(record.offset());
+            });
+    soon(
+        () ->
+            member.groups().stream()
+                .flatMap(group -> group.waitingKeys().stream())
+                .anyMatch(keys -> keys.aheadLag() == 0));
+    isDown.set(false);
+    get(feed.caughtUp());
+    return returned;
+  }
+
+  private static List<String> keysWithTheSameHash() {
+    Map<Long, String> byHash = new HashMap<>();
+    for (Random random = new Random(1); ; ) {
+      String key = Long.toHexString(random.nextLong());
+      String twin = byHash.put(Slicing.hashOf(UTF_8.encode(key), 0), key);
+      if (twin != null) {
+        return List.of(twin, key);
+      }
+    }
   }
 
   private RaftLog logOf(String instance) {

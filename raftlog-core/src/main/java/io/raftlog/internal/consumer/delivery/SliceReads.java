@@ -14,6 +14,7 @@ import io.raftlog.internal.shared.RateLimit;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.internal.support.ReadSize;
 import io.raftlog.internal.support.SliceFilter;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -47,6 +48,9 @@ import org.jspecify.annotations.Nullable;
  *       slices, and reads them again when it needs them. In a balanced group of several consumers,
  *       no consumer has that many slices.
  * </ul>
+ *
+ * <p>A read for slices that are all in a {@linkplain WaitingKeys pass} names the keys of those
+ * passes, so that a member with a key index reads only their records.
  *
  * <p>A batch can span several reads. A slice reads ahead until it has two full batches, within the
  * consumer's {@link #READ_AHEAD_BYTES}, and a read for more slices requests more records. New
@@ -103,6 +107,9 @@ public final class SliceReads {
     /** The offset from which this read fetches each slice's records, by the slice's index. */
     final long[] cursors;
 
+    /** The only keys whose records the result must have; empty if it has all keys. */
+    final List<ByteBuffer> keys;
+
     int records;
     int users = 1;
     long arrivedNanos;
@@ -132,7 +139,23 @@ public final class SliceReads {
       int forAllSlices = Math.min(NEAR_OFFSETS, readers.size() * perSlice);
       int wanted = Math.max(forAllSlices, mayGrow ? size.records() : READ_RECORDS);
       ReadOptions options = READ.withMaxRecords(readers.get(0).isProbing() ? 1 : wanted);
-      this.result = call.ports().read(call.log(), from, options, lease, filterOf(readers, cursors));
+      this.keys = keysOf(readers);
+      this.result =
+          call.ports().read(call.log(), from, options, lease, filterOf(readers, cursors, keys));
+    }
+
+    /**
+     * Returns the offset up to which a result has all records that a slice needs. The records of
+     * some keys are of no use at the front, or once another key has joined the pass.
+     */
+    long endFor(Slice slice, ReadResult found) {
+      if (keys.isEmpty()) {
+        return found.nextOffset();
+      }
+      List<ByteBuffer> needed = slice.claim.keys.neededAt(slice.cursor());
+      return needed.isEmpty() || !keys.containsAll(needed)
+          ? from
+          : Math.min(found.nextOffset(), slice.claim.keys.ahead());
     }
 
     boolean serves(Slice slice) {
@@ -414,13 +437,30 @@ public final class SliceReads {
    * as they are stored, which is so much faster that these slices can catch up with a slice that is
    * ahead.
    */
-  private @Nullable SliceFilter filterOf(List<Slice> readers, long[] cursors) {
+  private @Nullable SliceFilter filterOf(
+      List<Slice> readers, long[] cursors, List<ByteBuffer> keys) {
+    if (!keys.isEmpty()) {
+      return new SliceFilter(cursors).withKeys(keys);
+    }
     Slice first = readers.get(0);
     int needed = hasBacklog(first.cursor()) ? first.count * 3 / 4 + 1 : first.count;
     if (readers.size() >= needed && readers.get(needed - 1).cursor() == first.cursor()) {
       return null;
     }
     return new SliceFilter(cursors);
+  }
+
+  /** Returns the keys that some slices need, or an empty list if they need all their records. */
+  private static List<ByteBuffer> keysOf(List<Slice> readers) {
+    List<ByteBuffer> keys = new ArrayList<>();
+    for (Slice slice : readers) {
+      List<ByteBuffer> needed = slice.claim.keys.neededAt(slice.cursor());
+      keys.addAll(needed);
+      if (needed.isEmpty() || slice.isProbing() || keys.size() > SliceFilter.MAX_KEYS) {
+        return List.of();
+      }
+    }
+    return keys;
   }
 
   private void ended(Read read) {
@@ -450,15 +490,16 @@ public final class SliceReads {
     Map<Integer, List<LogRecord>> bySlice =
         count == 1 ? Map.of(0, wanted) : groupBySlice(wanted, count);
     for (Slice slice : slices) {
-      if (read.serves(slice) && slice.cursor() < result.nextOffset()) {
-        long next = result.nextOffset();
+      long next = read.serves(slice) ? read.endFor(slice, result) : read.from;
+      if (read.serves(slice) && slice.cursor() < next) {
         List<LogRecord> all = bySlice.getOrDefault(slice.index, List.of());
         OldSlices old = slice.claim.oldSlices();
         List<LogRecord> unread =
-            slice.cursor() == read.from && old.isEmpty()
+            slice.cursor() == read.from && next == result.nextOffset() && old.isEmpty()
                 ? all
                 : all.stream()
                     .filter(record -> record.offset() >= slice.cursor())
+                    .filter(record -> record.offset() < next)
                     .filter(record -> !old.haveHandled(record))
                     .toList();
         List<LogRecord> records = slice.claim.keys.select(unread);

@@ -9,11 +9,14 @@ import io.raftlog.internal.consumer.call.Timings;
 import io.raftlog.internal.format.entry.KeyProgress;
 import io.raftlog.internal.replica.tables.GroupSeeks;
 import io.raftlog.internal.support.ConsumerProblem;
+import io.raftlog.internal.support.SliceFilter;
 import io.raftlog.internal.support.Slicing;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +36,9 @@ final class WaitingKeys {
   /** The result of {@link #firstDue} if no key is due. */
   static final long NONE_DUE = -1;
 
+  /** Longer keys are not kept in memory, so a pass scans the log for them. */
+  private static final int MAX_KEY_BYTES = 128;
+
   /** A key whose records from {@code first} to {@code last}, inclusive, are not handled. */
   private static final class Key {
     final long hash;
@@ -44,6 +50,13 @@ final class WaitingKeys {
     long dueMillis;
 
     boolean isInPass;
+
+    /**
+     * The key's bytes, if all its waiting records are known to have them. Different keys can share
+     * a hash, so this is known only to an owner that has seen each of those records.
+     */
+    @Nullable ByteBuffer bytes;
+
     String reason = "the previous owner's handler has requested a wait";
 
     Key(long hash) {
@@ -153,6 +166,7 @@ final class WaitingKeys {
       Key key = keys.get(hashOf(record));
       if (key != null) {
         key.last = Math.max(key.last, record.offset());
+        key.bytes = Objects.equals(key.bytes, record.key()) ? key.bytes : null;
       }
       if (key == null ? record.offset() >= ahead : key.isInPass && record.offset() >= key.first) {
         selected.add(record);
@@ -175,6 +189,7 @@ final class WaitingKeys {
           boolean isLong = nanos > Timings.STORED_WAIT_NANOS;
           lastSeek = keys.isEmpty() ? seek : lastSeek;
           Key key = keys.computeIfAbsent(hashOf(record), Key::new);
+          key.bytes = isNew ? copyKey(record) : key.bytes;
           key.first = record.offset();
           key.last = Math.max(key.last, record.offset());
           key.dueNanos = call.nowNanos() + nanos;
@@ -185,6 +200,34 @@ final class WaitingKeys {
           advance(record.offset() + 1);
           return isNew || isLong;
         });
+  }
+
+  private static @Nullable ByteBuffer copyKey(LogRecord record) {
+    ByteBuffer key = record.key();
+    return key == null || key.remaining() > MAX_KEY_BYTES
+        ? null
+        : ByteBuffer.allocate(key.remaining()).put(key).flip();
+  }
+
+  /**
+   * Returns the keys that a read at an offset must find. Returns an empty list if it must find all
+   * records of the slice: at the front, and if the keys of the pass are unknown or too many.
+   */
+  List<ByteBuffer> neededAt(long offset) {
+    return offset >= ahead ? List.of() : get(this::keysOfPass);
+  }
+
+  private List<ByteBuffer> keysOfPass() {
+    List<ByteBuffer> found = new ArrayList<>();
+    for (Key key : keys.values()) {
+      if (key.isInPass) {
+        if (key.bytes == null || found.size() == SliceFilter.MAX_KEYS) {
+          return List.of();
+        }
+        found.add(key.bytes);
+      }
+    }
+    return found;
   }
 
   private void advance(long position) {

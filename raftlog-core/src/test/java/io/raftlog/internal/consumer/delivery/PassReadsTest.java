@@ -25,7 +25,10 @@ class PassReadsTest {
   private static final long END = 100_000;
 
   private record Request(
-      long from, int maxRecords, @Nullable SliceFilter filter, CompletableFuture<ReadResult> reply) {}
+      long from,
+      int maxRecords,
+      @Nullable SliceFilter filter,
+      CompletableFuture<ReadResult> reply) {}
 
   private final List<Request> requests = new ArrayList<>();
   private final PositionTable positions = new PositionTable();
@@ -57,6 +60,38 @@ class PassReadsTest {
     assertThat(last())
         .returns(11L, Request::from)
         .returns(ConsumeOptions.MAX_BATCH, Request::maxRecords);
+  }
+
+  @Test
+  void shouldNameTheKeysOfThePassAndStopAtTheFront() {
+    park(record(10, "a"), 1);
+    park(record(11, "b"), 5);
+    runAhead(record(20, "a"));
+    stepAt(1);
+    handle(record(10, "a"));
+
+    assertThat(last().filter.keys()).containsExactly(UTF_8.encode("a"));
+    reply(END, record(20, "a"), record(FRONT + 1, "a"));
+
+    assertThat(slice.nextRecords()).extracting(LogRecord::offset).containsExactly(20L);
+    assertThat(slice.cursor()).isEqualTo(FRONT);
+  }
+
+  @Test
+  void shouldReadAgainIfAKeyHasJoinedThePassDuringTheRead() {
+    park(record(10, "a"), 1);
+    park(record(15, "b"), 2);
+    runAhead(record(20, "a"));
+    nowNanos = TimeUnit.SECONDS.toNanos(1);
+    step();
+    handle(record(10, "a"));
+
+    assertThat(slice.claim.keys.joinPass(11, TimeUnit.SECONDS.toNanos(2))).isTrue();
+    reply(END, record(20, "a"));
+    step();
+
+    assertThat(last().from).isEqualTo(11);
+    assertThat(last().filter.keys()).containsOnly(UTF_8.encode("a"), UTF_8.encode("b"));
   }
 
   private void park(LogRecord record, int seconds) {

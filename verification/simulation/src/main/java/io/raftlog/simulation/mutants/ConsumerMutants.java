@@ -48,7 +48,7 @@ public final class ConsumerMutants {
                       READS,
                       "record -> record.offset() >= slice.cursor()",
                       "record -> true")
-                  .and(READS, "lease, filterOf(readers, cursors))", "lease, null)"),
+                  .and(READS, "lease, filterOf(readers, cursors, keys))", "lease, null)"),
               Mutant.of(
                   "a slice has two deliveries at once",
                   "records of a key overtake each other",
