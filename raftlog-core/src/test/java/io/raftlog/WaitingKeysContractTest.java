@@ -326,6 +326,28 @@ class WaitingKeysContractTest {
   }
 
   @Test
+  void shouldHandleNewRecordsUnderANewSliceCountWithoutReadingTheOldOnes() {
+    stop(letOneKeyWait(TWO));
+    // A slice that began at the waiting record would now stop there.
+    get(log().trimBefore(1));
+    int healthy =
+        IntStream.range(1, KEYS.size())
+            .filter(key -> sliceOfFour(key) != sliceOfFour(0))
+            .findFirst()
+            .orElseThrow();
+    send(healthy);
+
+    consume(TWO.withSlices(4));
+
+    soon(() -> handled.contains(5L));
+    assertThat(handled).containsExactly(5L);
+  }
+
+  private static int sliceOfFour(int key) {
+    return Slicing.sliceOf(StandardCharsets.UTF_8.encode(KEYS.get(key)), 0, 4);
+  }
+
+  @Test
   void shouldReportATrimmedWaitingRecordAndRepeatNothingAfterTheSkip() {
     ConsumerFeed feed = letOneKeyWait(TWO);
     get(log().trimBefore(1));

@@ -3,8 +3,12 @@ package io.raftlog.internal.consumer.delivery;
 import io.raftlog.LogRecord;
 import io.raftlog.internal.format.entry.KeyProgress;
 import io.raftlog.internal.replica.tables.GroupMarks;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +44,42 @@ final class OldSlices {
   /** See {@link io.raftlog.internal.shared.BatchHistory#omittedOffsets}. */
   Map<Integer, long[]> offsets() {
     return offsetsByCount;
+  }
+
+  /**
+   * Returns the waiting keys that a new slice takes over, and the offset that all old slices with
+   * its records had reached. The slice can then continue there, instead of first scanning the log
+   * from its oldest waiting record. Returns null if that offset is not beyond {@code committed}.
+   */
+  @Nullable KeyProgress progressOf(int index, int count, long committed) {
+    return keysByCount.keySet().stream()
+        .map(oldCount -> progressOf(index, count, committed, oldCount))
+        .filter(progress -> progress.ahead() > committed)
+        .max(Comparator.comparingLong(KeyProgress::ahead))
+        .orElse(null);
+  }
+
+  private KeyProgress progressOf(int index, int count, long committed, int oldCount) {
+    long[] offsets = offsetsByCount.getOrDefault(oldCount, new long[oldCount]);
+    @Nullable KeyProgress[] progress = Objects.requireNonNull(keysByCount.get(oldCount));
+    // Two slices share records only if their indexes are congruent modulo this divisor.
+    int divisor = BigInteger.valueOf(count).gcd(BigInteger.valueOf(oldCount)).intValue();
+    long ahead = Long.MAX_VALUE;
+    List<KeyProgress.Key> keys = new ArrayList<>();
+    for (int old = index % divisor; old < oldCount; old += divisor) {
+      KeyProgress waiting = progress[old];
+      ahead = Math.min(ahead, Math.max(offsets[old], waiting == null ? 0 : waiting.ahead()));
+      if (waiting != null) {
+        waiting.from(Math.max(committed, offsets[old])).keys().stream()
+            .filter(key -> key.hash() % count == index)
+            .forEach(key -> keys.add(new KeyProgress.Key(key.hash(), key.first(), key.last(), 0)));
+      }
+    }
+    if (keys.size() > KeyProgress.MAX_KEYS) {
+      keys.sort(Comparator.comparingLong(KeyProgress.Key::first));
+      ahead = Math.min(ahead, keys.get(KeyProgress.MAX_KEYS).first());
+    }
+    return new KeyProgress(0, ahead, committed, 0, keys).from(committed);
   }
 
   boolean haveHandled(LogRecord record) {

@@ -174,6 +174,11 @@ public final class SliceClaim {
     oldSlices =
         new OldSlices(
             call.log().positions().marks().progressOf(call.group()), committedOffset.get());
+    // A single slice and an external store need all records in offset order.
+    if (!keys.isActive() && id.sliceCount() > 1 && call.store().isEmpty()) {
+      long committed = committedOffset.get();
+      keys.load(oldSlices.progressOf(id.sliceIndex(), id.sliceCount(), committed), committed);
+    }
   }
 
   void hold() {
