@@ -17,5 +17,7 @@ test("shows a waiting key without calling its group behind", ({ ui, page }) =>
     await expect(ui.rows("Reported by the consumers")).toContainText([/\d\d:\d\d:\d\d/]);
 
     await page.goto(`${cluster.url}#/trace?log=hooks&offset=1`);
-    await expect(ui.rows("Offset 1", "webhooks")).toContainText(/until [\d-]+ [\d:]+\+05:30/);
+    for (const group of ["webhooks", "audit"]) {
+      await expect(ui.rows("Offset 1", group)).toContainText(/until [\d-]+ [\d:]+\+05:30/);
+    }
   }));

@@ -120,19 +120,20 @@ function coverage(log, key, { fromOffset, toOffset, startOffset, more, records }
 }
 
 /**
- * Shows the time in a detail in the browser's time zone. The member writes it in UTC, as the command line prints it.
- * @param {string} detail @param {bigint | undefined} millis
+ * Shows the time of a skip or of a next attempt in the browser's time zone. Members and consumers write it in UTC.
+ * @param {string} detail
  */
-function inLocalTime(detail, millis) {
-  const utc = millis === undefined ? null : new Date(Number(millis)).toJSON();
-  return utc ? detail.replace(utc.replace(/\.\d+/, ""), dateTimeInSeconds(Number(millis))) : detail;
+function inLocalTime(detail) {
+  return detail.replace(/(?<=(?:until|skipped at) )\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ/g, (utc) =>
+    Number.isNaN(Date.parse(utc)) ? utc : dateTimeInSeconds(Date.parse(utc)),
+  );
 }
 
 /** @param {string} log @param {TracedRecord} traced @param {() => unknown} refresh */
 function recordCard(log, { record, replayOf, groups }, refresh) {
   /** @param {Delivery} delivery */
-  const detail = ({ name, detail, timeMillis, deadLetter }) =>
-    html`<p>${inLocalTime(detail, timeMillis)}</p>${deadLetter && deadLettersLink({ log, name, deadLetterLog: deadLetter.log }, "View dead letters")}`;
+  const detail = ({ name, detail, deadLetter }) =>
+    html`<p>${inLocalTime(detail)}</p>${deadLetter && deadLettersLink({ log, name, deadLetterLog: deadLetter.log }, "View dead letters")}`;
   /** @param {Delivery} delivery */
   const actions = ({ name, state, outcome, deadLetter }) =>
     state === "DEAD_LETTERED" && deadLetter

@@ -55,8 +55,6 @@ public record TraceView(
    *
    * @param outcome what became of the record after its dead letter, if the logs prove it. In the
    *     state {@code DEAD_LETTERED}, it can only be {@code REDELIVERED}
-   * @param timeMillis the time of the skip, or of a waiting key's next attempt, which {@code
-   *     detail} gives in UTC and whole seconds
    */
   public record Delivery(
       String name,
@@ -65,7 +63,6 @@ public record TraceView(
       State state,
       DeadLetterView.@Nullable Outcome outcome,
       String detail,
-      @Nullable Long timeMillis,
       @Nullable Failed deadLetter,
       @Nullable Long copyOffset,
       boolean skipped) {
@@ -77,7 +74,6 @@ public record TraceView(
           State.REPLAYED,
           null,
           "copy at offset %s; %s".formatted(offset, detail),
-          timeMillis,
           deadLetter,
           offset,
           skipped);

@@ -202,10 +202,6 @@ public final class Trace {
                         found.letter().log(),
                         found.remark(),
                         found.letter().rootCause())));
-    Optional<Instant> time =
-        state == TraceView.State.WAITING
-            ? keys.waitOf(record).flatMap(KeyStates.Wait::nextAttempt)
-            : skippedAt;
     return new TraceView.Delivery(
         group.name(),
         slice,
@@ -215,7 +211,6 @@ public final class Trace {
             ? null
             : failure.map(found -> outcomes.get(found.letter())).orElse(null),
         detail.toString(),
-        time.map(Instant::toEpochMilli).orElse(null),
         failure.map(DeadLetterSearch.Found::letter).orElse(null),
         null,
         skippedAt.isPresent());
