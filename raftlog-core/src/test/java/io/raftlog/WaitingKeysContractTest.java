@@ -39,7 +39,7 @@ class WaitingKeysContractTest {
 
   /** Keys that all belong to slice 0 of two. The tests name them by their index. */
   private static final List<String> KEYS =
-      IntStream.range(0, 200)
+      IntStream.range(0, 600)
           .mapToObj(i -> "k" + i)
           .filter(key -> Slicing.sliceOf(StandardCharsets.UTF_8.encode(key), 0, 2) == 0)
           .toList();
@@ -242,17 +242,88 @@ class WaitingKeysContractTest {
   }
 
   @Test
-  void shouldBlockASliceAtTheLimitOfWaitingKeys() {
-    int limit = KeyProgress.MAX_KEYS;
-    IntStream.range(0, limit).forEach(down::add);
-    send(IntStream.rangeClosed(0, limit).toArray());
+  void shouldUseLevel17OnlyWhenMoreThan32KeysOfASliceWait() {
+    IntStream.range(0, 33).forEach(down::add);
+    send(IntStream.range(0, 32).toArray());
+    send(40);
+    ConsumerFeed feed = consume(TWO);
+    soon(() -> stored() != null && stored().ahead() == sent);
+    stop(feed);
+    consume(TWO);
+    send(40);
+    soon(() -> stored().ahead() == sent);
+    assertThat(cluster.node("a").usedFeatureLevel(TestCluster.LOG)).hasValue(16);
 
+    send(32);
+
+    soon(() -> stored().keyCount() == 33);
+    assertThat(cluster.node("a").usedFeatureLevel(TestCluster.LOG)).hasValue(17);
+  }
+
+  /** Lets two records of each of 200 keys wait, and returns their offsets. */
+  private List<Long> letManyKeysWait() {
+    int[] keys = IntStream.range(0, 200).toArray();
+    IntStream.of(keys).forEach(down::add);
+    send(keys);
+    send(200);
+    send(keys);
+    ConsumerFeed feed = consume(TWO);
+    soon(() -> stored() != null && stored().ahead() == sent);
+    assertThat(feed.status().state()).isEqualTo(State.ACTIVE);
+    stop(feed);
+    assertThat(handled).containsExactly(200L);
+    handled.clear();
+    return LongStream.range(0, sent).filter(offset -> offset != 200).boxed().toList();
+  }
+
+  @Test
+  void shouldContinueTheWaitsOfManyKeysAndRepeatNothingAfterARestart() {
+    List<Long> waiting = letManyKeysWait();
+    cluster.stop("a");
+    cluster.start("a");
+    cluster.awaitReady();
+    consume(TWO);
+    send(200);
+
+    soon(() -> handled.remove(401L));
+
+    assertThat(waits).hasValue(200);
+    recoverAndExpect(waiting.toArray(Long[]::new));
+  }
+
+  @Test
+  void shouldRepeatNothingOfManyKeysWithANewSliceCount() {
+    List<Long> waiting = letManyKeysWait();
+    down.clear();
+
+    consume(TWO.withSlices(3));
+
+    awaitEnd();
+    assertThat(handled).containsExactlyInAnyOrderElementsOf(waiting);
+  }
+
+  @Test
+  void shouldBlockAtTheLogsLimitAndStillLetAFewKeysOfAnotherGroupWait() {
+    cluster.stop("a");
+    cluster.options = LogOptions.builder().maxPayloadBytes(976).maxBatchBytes(2_000).build();
+    cluster.start("a");
+    cluster.awaitReady();
+    int limit = 100;
+    IntStream.range(0, limit).forEach(down::add);
+    IntStream.rangeClosed(0, limit).forEach(this::send);
     ConsumerFeed feed = consume(TWO);
 
     soon(() -> feed.status().state() == State.BLOCKED && stored().ahead() == limit);
+    ConsumerFeed other = log().consume("other", TWO, this::check);
+    soon(() -> other.status().state() == State.BLOCKED);
+
     assertThat(feed.status().problem())
-        .contains("no endpoint", "limit of 32 waiting keys", "more slices");
+        .contains(
+            "no endpoint", "100 keys wait", "the log has reached its limit of 100 waiting keys");
+    assertThat(other.status().problem()).contains("32 keys wait", "limit of 100 waiting keys");
     assertThat(handled).isEmpty();
+    stop(other);
+    get(log().removeSubscription("other"));
     down.remove(5);
     retryNow();
     soon(() -> handled.size() == 2 && feed.status().state() == State.ACTIVE);

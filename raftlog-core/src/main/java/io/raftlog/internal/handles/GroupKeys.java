@@ -51,20 +51,16 @@ public final class GroupKeys implements KeyStates {
 
   /** Returns the summary, or empty if no key waits. {@code lagOf} gives the lag of an offset. */
   Optional<GroupStatus.WaitingKeys> summarize(LongUnaryOperator lagOf) {
-    List<Wait> waits = new ArrayList<>();
-    for (GroupMarks.Progress slice : slices) {
-      KeyProgress keys = slice.keys();
-      if (keys != null) {
-        keys.keys().forEach(key -> waits.add(toWait(keys, key)));
-      }
-    }
+    List<KeyProgress> stored =
+        slices.stream().flatMap(slice -> Stream.ofNullable(slice.keys())).toList();
     List<Long> ahead = slices.stream().map(GroupMarks.Progress::ahead).toList();
-    return waits.stream()
+    return stored.stream()
+        .flatMap(keys -> keys.oldest().map(key -> toWait(keys, key)).stream())
         .min(Comparator.comparingLong(Wait::offset))
         .map(
             oldest ->
                 new GroupStatus.WaitingKeys(
-                    waits.size(),
+                    stored.stream().mapToInt(keys -> keys.keys().size()).sum(),
                     oldest.offset(),
                     oldest.nextAttempt(),
                     ahead,
@@ -90,11 +86,7 @@ public final class GroupKeys implements KeyStates {
     long hash = Slicing.hashOf(record.key(), record.offset());
     return slices.stream()
         .flatMap(slice -> Stream.ofNullable(slice.keys()))
-        .flatMap(
-            keys ->
-                keys.keys().stream()
-                    .filter(key -> key.hash() == hash)
-                    .map(key -> toWait(keys, key)))
+        .flatMap(keys -> Stream.ofNullable(keys.find(hash)).map(key -> toWait(keys, key)))
         .findAny();
   }
 

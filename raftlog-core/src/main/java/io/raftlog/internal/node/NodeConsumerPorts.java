@@ -5,6 +5,7 @@ import io.raftlog.RaftLog;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.consumer.call.ConsumerPorts;
+import io.raftlog.internal.consumer.call.KeyBudget;
 import io.raftlog.internal.handles.NodeLog;
 import io.raftlog.internal.port.LogPort;
 import io.raftlog.internal.replica.memory.ReadLease;
@@ -26,7 +27,8 @@ record NodeConsumerPorts(
     BiConsumer<NodeId, ByteBuffer> reports,
     Function<String, Optional<NodeLog>> logs,
     Supplier<String> absent,
-    BooleanSupplier starting)
+    BooleanSupplier starting,
+    KeyBudget keyBudget)
     implements ConsumerPorts {
   @Override
   public long nonce() {

@@ -58,8 +58,12 @@ public interface LogPort {
   /** The durable subscriptions. The caller must not change them. */
   PositionTable positions();
 
-  /** Whether all members understand offset commits with waiting keys. */
-  boolean supportsWaitingKeys();
+  /**
+   * Returns how many keys of the log may wait. The result is 0 while a member may lack feature
+   * level 16, and {@code KeyProgress.FEW_KEYS}, which each slice may always have, while one may
+   * lack level 17.
+   */
+  int maxWaitingKeys();
 
   /**
    * Fails with {@code AccessRefusedException} if {@link #positions} is empty only because this

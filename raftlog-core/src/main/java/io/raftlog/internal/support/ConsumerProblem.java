@@ -18,6 +18,7 @@ import io.raftlog.internal.shared.ProblemTexts;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes why a consumer or one of its slices (the group's equivalent of partitions) is not
@@ -129,12 +130,15 @@ public record ConsumerProblem(
   /**
    * Creates the problem for a slice's waiting keys, given the oldest one's offset and reason. The
    * problem is blocking only if no further key can wait.
+   *
+   * @param limit why no further key can wait, or null
    */
   public static ConsumerProblem waitingKeys(
-      long offset, String reason, int slice, int keys, boolean isFull) {
+      long offset, String reason, int slice, int keys, @Nullable String limit) {
+    boolean isFull = limit != null;
     String suffix =
         isFull
-            ? "; slice %2$s takes no new records, because it has reached the limit of %1$s waiting keys. Use more slices, or pause and resume the group to retry the keys now"
+            ? "; %s keys wait in slice %s, which takes no new records, because %s. Fix the cause; to retry the keys now, pause and resume the group"
             : keys == 1
                 ? "; %s key waits in slice %s, and its other keys continue"
                 : "; %s keys wait in slice %s, and its other keys continue";
@@ -144,7 +148,7 @@ public record ConsumerProblem(
             : notice(
                 ProblemKind.WAITING_KEYS,
                 ProblemTexts.WAITING_KEYS + " at offset %s: %s".formatted(offset, reason));
-    return problem.withSuffix(suffix.formatted(keys, slice), MAX_CHARS);
+    return problem.withSuffix(suffix.formatted(keys, slice, limit), MAX_CHARS);
   }
 
   /** Adds when a long wait ends, and how to end it early. Shortens a long text to make that fit. */

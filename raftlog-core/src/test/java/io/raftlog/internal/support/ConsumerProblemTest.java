@@ -27,8 +27,8 @@ class ConsumerProblemTest {
           ConsumerProblem.retryLater(7, "down", true).withBatchSize(2).waitingUntil(0),
           ConsumerProblem.reported(new RetryLaterException("down", Duration.ZERO)),
           ConsumerProblem.reported(new UnfitInstanceException("down", Duration.ZERO, null)),
-          ConsumerProblem.waitingKeys(7, "down", 0, 1, false),
-          ConsumerProblem.waitingKeys(7, "down", 0, 32, true),
+          ConsumerProblem.waitingKeys(7, "down", 0, 1, null),
+          ConsumerProblem.waitingKeys(7, "down", 0, 32, "the log has reached its limit"),
           ConsumerProblem.unfit("down", true),
           ConsumerProblem.unfit("down", false));
 

@@ -29,6 +29,8 @@ public interface ConsumerPorts {
   /** The clock, the threads for handlers, and the timer, whose tasks run one at a time. */
   DeliveryThreads threads();
 
+  KeyBudget keyBudget();
+
   /** Runs a task that completes a future of the application. */
   void complete(Runnable task);
 

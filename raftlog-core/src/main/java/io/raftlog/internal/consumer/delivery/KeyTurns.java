@@ -46,7 +46,7 @@ final class KeyTurns {
       return;
     }
     long position = slice.position();
-    if (!keys.update(position, now)) {
+    if (!keys.update(position)) {
       moveToFront();
       keys.deactivate();
       turnOffset = NO_TURN;
@@ -94,7 +94,10 @@ final class KeyTurns {
   }
 
   private void movePassTo(long offset, boolean probes, long now) {
-    if (keys.joinPass(offset, now) || offset != slice.position()) {
+    boolean hasMoved = offset != slice.position();
+    // A joining key discards the buffered records. If keys could join at any time, thousands that
+    // become due one after another would discard every read.
+    if (((hasMoved || !slice.hasRecords()) && keys.joinPass(offset, now)) || hasMoved) {
       slice.moveTo(offset);
       if (probes) {
         slice.probe();

@@ -50,16 +50,18 @@ final class OldSlices {
    * Returns the waiting keys that a new slice takes over, and the offset that all old slices with
    * its records had reached. The slice can then continue there, instead of first scanning the log
    * from its oldest waiting record. Returns null if that offset is not beyond {@code committed}.
+   *
+   * @param maxKeys the number of keys that may wait in the new slice
    */
-  @Nullable KeyProgress progressOf(int index, int count, long committed) {
+  @Nullable KeyProgress progressOf(int index, int count, long committed, int maxKeys) {
     return keysByCount.keySet().stream()
-        .map(oldCount -> progressOf(index, count, committed, oldCount))
+        .map(oldCount -> progressOf(index, count, committed, maxKeys, oldCount))
         .filter(progress -> progress.ahead() > committed)
         .max(Comparator.comparingLong(KeyProgress::ahead))
         .orElse(null);
   }
 
-  private KeyProgress progressOf(int index, int count, long committed, int oldCount) {
+  private KeyProgress progressOf(int index, int count, long committed, int maxKeys, int oldCount) {
     long[] offsets = offsetsByCount.getOrDefault(oldCount, new long[oldCount]);
     @Nullable KeyProgress[] progress = Objects.requireNonNull(keysByCount.get(oldCount));
     // Two slices share records only if their indexes are congruent modulo this divisor.
@@ -75,9 +77,9 @@ final class OldSlices {
             .forEach(key -> keys.add(new KeyProgress.Key(key.hash(), key.first(), key.last(), 0)));
       }
     }
-    if (keys.size() > KeyProgress.MAX_KEYS) {
+    if (keys.size() > maxKeys) {
       keys.sort(Comparator.comparingLong(KeyProgress.Key::first));
-      ahead = Math.min(ahead, keys.get(KeyProgress.MAX_KEYS).first());
+      ahead = Math.min(ahead, keys.get(maxKeys).first());
     }
     return new KeyProgress(0, ahead, committed, 0, keys).from(committed);
   }

@@ -142,7 +142,7 @@ public final class Retries {
     if (slice.count == 1) {
       return "the group has only one slice";
     }
-    return call.log().supportsWaitingKeys()
+    return call.log().maxWaitingKeys() > 0
         ? null
         : "some members are not known to have feature level 16";
   }

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +48,7 @@ public final class SliceClaim {
 
   final SubscriptionId id;
   final WaitingKeys keys;
+  final KeyCommits keyCommits = new KeyCommits();
 
   /**
    * The offset commit in flight, or null. It is tracked separately from the slice's state, because
@@ -69,7 +70,6 @@ public final class SliceClaim {
   private volatile boolean isClosed;
   private boolean isHeld;
   private final AtomicLong committedOffset = new AtomicLong(-1);
-  private final AtomicReference<@Nullable KeyProgress> committedKeys = new AtomicReference<>();
 
   /**
    * How far the external store has committed this slice; see {@link StoreBatch#confirmed}. The
@@ -87,7 +87,7 @@ public final class SliceClaim {
   SliceClaim(ConsumeCall call, SubscriptionId id) {
     this.call = call;
     this.id = id;
-    this.keys = new WaitingKeys(call, id.sliceIndex());
+    this.keys = new WaitingKeys(call, id);
   }
 
   /**
@@ -162,7 +162,7 @@ public final class SliceClaim {
       throw fenced();
     }
     committedOffset.set(claimed.position());
-    committedKeys.set(claimed.keys());
+    keyCommits.load(claimed.keys(), call.nowNanos());
     keys.load(claimed.keys(), claimed.resumeOffset());
     return claimed.resumeOffset();
   }
@@ -175,9 +175,11 @@ public final class SliceClaim {
         new OldSlices(
             call.log().positions().marks().progressOf(call.group()), committedOffset.get());
     // A single slice and an external store need all records in offset order.
-    if (!keys.isActive() && id.sliceCount() > 1 && call.store().isEmpty()) {
+    if (!keys.isActive() && !oldSlices.isEmpty() && id.sliceCount() > 1 && call.store().isEmpty()) {
       long committed = committedOffset.get();
-      keys.load(oldSlices.progressOf(id.sliceIndex(), id.sliceCount(), committed), committed);
+      int maxKeys = Math.max(KeyProgress.FEW_KEYS, call.log().maxWaitingKeys());
+      keys.load(
+          oldSlices.progressOf(id.sliceIndex(), id.sliceCount(), committed, maxKeys), committed);
     }
   }
 
@@ -237,7 +239,7 @@ public final class SliceClaim {
   }
 
   CompletableFuture<ControlOutcome> commit(long offset) {
-    return append(commitOf(offset));
+    return sendCommit(offset, UnaryOperator.identity());
   }
 
   /**
@@ -245,24 +247,27 @@ public final class SliceClaim {
    * writes.
    */
   CompletableFuture<ControlOutcome> commitSoon(long offset) {
-    return append(commitOf(offset).deferrable());
+    return sendCommit(offset, ControlRun.Position::deferrable);
   }
 
-  /**
-   * Builds the commit for an offset. Omits the confirmed offset (how far the consumer's database
-   * has committed) if the log already has it, so that the commit can use the compact encoding.
-   */
-  private ControlRun.Position commitOf(long offset) {
+  private CompletableFuture<ControlOutcome> sendCommit(
+      long offset, UnaryOperator<ControlRun.Position> adjust) {
     // A dead letter commits ahead of the slice's position, and no later commit may undo that.
     keys.advanceTo(offset);
     KeyProgress progress = keys.progressAt(offset);
-    if (progress != null) {
-      long oldest = progress.oldest().orElseThrow().first();
-      if (!progress.fitsCommitOf(oldest)) {
-        throw new IllegalStateException("%s cannot commit %s".formatted(id, progress));
-      }
-      return new ControlRun.Position(id, generation, oldest).withKeys(progress);
-    }
+    ControlRun.Position commit =
+        progress == null
+            ? commitOf(offset)
+            : new ControlRun.Position(id, generation, progress.oldest().orElseThrow().first());
+    return keyCommits.send(adjust.apply(commit), progress, this::append, call.nowNanos());
+  }
+
+  /**
+   * Builds the commit for an offset while no key waits. Omits the confirmed offset (how far the
+   * consumer's database has committed) if the log already has it, so that the commit can use the
+   * compact encoding.
+   */
+  private ControlRun.Position commitOf(long offset) {
     var commit = new ControlRun.Position(id, generation, Math.max(offset, keys.ahead()));
     long reached = Math.min(confirmedOffset, offset);
     return reached > storedConfirmedOffset() ? commit.confirming(reached) : commit;
@@ -293,15 +298,6 @@ public final class SliceClaim {
     }
   }
 
-  private void onCommitted(ControlRun.Position commit) {
-    committedOffset.accumulateAndGet(commit.position(), Math::max);
-    KeyProgress next = commit.keys();
-    if (next != null) {
-      committedKeys.updateAndGet(
-          last -> last == null || last.sequence() < next.sequence() ? next : last);
-    }
-  }
-
   /**
    * Whether the log has everything that the slice has handled when it is at an offset. A cursor
    * that has only moved between the waiting keys needs no commit.
@@ -311,8 +307,7 @@ public final class SliceClaim {
     if (progress == null) {
       return Math.max(offset, keys.ahead()) <= committedOffset.get();
     }
-    KeyProgress stored = committedKeys.get();
-    return stored != null && stored.hasSameWork(progress);
+    return keyCommits.hasCommitted(progress);
   }
 
   boolean hasStoredMarker(long offset, AttemptMarker marker) {
@@ -356,7 +351,7 @@ public final class SliceClaim {
                 throw fenced();
               }
               if (run instanceof ControlRun.Position commit) {
-                onCommitted(commit);
+                committedOffset.accumulateAndGet(commit.position(), Math::max);
               }
               return outcome;
             });
@@ -376,6 +371,7 @@ public final class SliceClaim {
    */
   void close() {
     isClosed = true;
+    keys.close();
     Optional.ofNullable(deadLetters).ifPresent(DeadLetters::close);
   }
 }

@@ -47,6 +47,9 @@ record SliceSteps(ConsumeCall call, SliceOwner owner) {
     if (slice.claim.commitInFlight != null || !mayWrite(slice)) {
       return false;
     }
+    if (!slice.isRetired() && slice.claim.keyCommits.isPausing(call.nowNanos())) {
+      return false;
+    }
     long position = slice.beginCommit();
     if (slice.claim.hasCommitted(position)) {
       return false;

@@ -7,16 +7,13 @@ import io.raftlog.LogRecord;
 import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.consumer.call.Timings;
 import io.raftlog.internal.format.entry.KeyProgress;
+import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.tables.GroupSeeks;
 import io.raftlog.internal.support.ConsumerProblem;
-import io.raftlog.internal.support.SliceFilter;
 import io.raftlog.internal.support.Slicing;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,58 +33,14 @@ final class WaitingKeys {
   /** The result of {@link #firstDue} if no key is due. */
   static final long NONE_DUE = -1;
 
-  /** Longer keys are not kept in memory, so a pass scans the log for them. */
-  private static final int MAX_KEY_BYTES = 128;
-
-  /** A key whose records from {@code first} to {@code last}, inclusive, are not handled. */
-  private static final class Key {
-    final long hash;
-    long first;
-    long last;
-    long dueNanos;
-
-    /** The stored due time. It is 0 for a short wait, or each retry would need a commit. */
-    long dueMillis;
-
-    boolean isInPass;
-
-    /**
-     * The key's bytes, if all its waiting records are known to have them. Different keys can share
-     * a hash, so this is known only to an owner that has seen each of those records.
-     */
-    @Nullable ByteBuffer bytes;
-
-    String reason = "the previous owner's handler has requested a wait";
-
-    Key(long hash) {
-      this.hash = hash;
-    }
-
-    void endWait(long nowNanos) {
-      dueNanos = nowNanos;
-      dueMillis = 0;
-    }
-
-    long firstAt(long position) {
-      return isInPass ? Math.max(first, position) : first;
-    }
-
-    KeyProgress.Key storedAt(long position) {
-      return new KeyProgress.Key(hash, firstAt(position), last, dueMillis);
-    }
-
-    boolean isDueFrom(long offset, long nowNanos) {
-      return first >= offset && (isInPass || nowNanos - dueNanos >= 0);
-    }
-  }
-
   /** What the status shows: the oldest waiting record, and the number of keys. */
-  private record Summary(long offset, String reason, int keys) {}
+  private record Summary(KeySchedule.Oldest oldest, int keys, @Nullable String limit) {}
 
   private final ConsumeCall call;
   private final int slice;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Map<Long, Key> keys = new LinkedHashMap<>();
+  private final KeySchedule keys = new KeySchedule();
+  private final KeyLimit limit;
 
   /**
    * All records before this offset are handled, except those of the keys. It is 0 while no key
@@ -95,15 +48,21 @@ final class WaitingKeys {
    */
   private volatile long ahead;
 
-  private volatile boolean isFull;
+  /** The limit that the keys have reached, or null. */
+  private volatile @Nullable String reachedLimit;
+
+  /** The reason of the last wait, which the next key shares if its reason is equal. */
+  private String lastReason = "";
+
   private long sequence;
   private long lastSeek;
   private @Nullable Summary summary;
   private @Nullable ConsumerProblem problem;
 
-  WaitingKeys(ConsumeCall call, int slice) {
+  WaitingKeys(ConsumeCall call, SubscriptionId slice) {
     this.call = call;
-    this.slice = slice;
+    this.slice = slice.sliceIndex();
+    this.limit = new KeyLimit(call, slice);
   }
 
   static long hashOf(LogRecord record) {
@@ -119,9 +78,14 @@ final class WaitingKeys {
     return ahead;
   }
 
-  /** Whether the slice has the maximum number of keys, and so takes no records at the front. */
+  /** Whether no further key may wait, so that the slice takes no records at the front. */
   boolean isFull() {
-    return isFull;
+    return reachedLimit != null;
+  }
+
+  /** Must be called when the consumer releases the slice. */
+  void close() {
+    run(limit::close);
   }
 
   /**
@@ -137,22 +101,17 @@ final class WaitingKeys {
           if (stored != null) {
             sequence = Math.max(sequence, stored.sequence());
             lastSeek = stored.lastSeek();
-            stored.keys().forEach(each -> keys.put(each.hash(), load(each, resume)));
+            stored.keys().forEach(each -> load(each, resume));
           }
-          isFull = keys.size() >= KeyProgress.MAX_KEYS;
+          reachedLimit = limit.update(keys.size());
         });
   }
 
-  private Key load(KeyProgress.Key stored, long resume) {
+  private void load(KeyProgress.Key stored, long resume) {
     long nanos = MILLISECONDS.toNanos(stored.dueMillis() - call.ports().wallMillis());
-    Key key = new Key(stored.hash());
-    key.first = stored.first();
-    key.last = stored.last();
-    key.dueMillis = stored.dueMillis();
-    key.dueNanos = call.nowNanos() + Math.max(0, Math.min(nanos, Timings.MAX_RETRY_LATER_NANOS));
+    long dueNanos = call.nowNanos() + Math.max(0, Math.min(nanos, Timings.MAX_RETRY_LATER_NANOS));
     // The previous owner was in a pass, and may have left attempts or a dead letter at this record.
-    key.isInPass = key.first == resume && nanos <= 0;
-    return key;
+    keys.load(stored, dueNanos, stored.first() == resume && nanos <= 0);
   }
 
   /** Returns the records of a read that must be delivered now, and notes the records that wait. */
@@ -163,12 +122,7 @@ final class WaitingKeys {
   private List<LogRecord> selectLocked(List<LogRecord> records) {
     List<LogRecord> selected = new ArrayList<>();
     for (LogRecord record : records) {
-      Key key = keys.get(hashOf(record));
-      if (key != null) {
-        key.last = Math.max(key.last, record.offset());
-        key.bytes = Objects.equals(key.bytes, record.key()) ? key.bytes : null;
-      }
-      if (key == null ? record.offset() >= ahead : key.isInPass && record.offset() >= key.first) {
+      if (keys.select(record, ahead)) {
         selected.add(record);
       }
     }
@@ -185,28 +139,17 @@ final class WaitingKeys {
     return get(
         () -> {
           advance(record.offset());
-          boolean isNew = !keys.containsKey(hashOf(record));
+          boolean isNew = !keys.contains(hashOf(record));
           boolean isLong = nanos > Timings.STORED_WAIT_NANOS;
-          lastSeek = keys.isEmpty() ? seek : lastSeek;
-          Key key = keys.computeIfAbsent(hashOf(record), Key::new);
-          key.bytes = isNew ? copyKey(record) : key.bytes;
-          key.first = record.offset();
-          key.last = Math.max(key.last, record.offset());
-          key.dueNanos = call.nowNanos() + nanos;
+          lastSeek = keys.size() == 0 ? seek : lastSeek;
+          String shown = reason.substring(0, Math.min(reason.length(), ConsumerProblem.MAX_CHARS));
+          lastReason = shown.equals(lastReason) ? lastReason : shown;
           // Add 2 ms so that the wait never ends early, because both terms are rounded down.
-          key.dueMillis = isLong ? call.ports().wallMillis() + NANOSECONDS.toMillis(nanos) + 2 : 0;
-          key.reason = reason;
-          key.isInPass = false;
+          long dueMillis = isLong ? call.ports().wallMillis() + NANOSECONDS.toMillis(nanos) + 2 : 0;
+          keys.park(record, call.nowNanos() + nanos, dueMillis, lastReason);
           advance(record.offset() + 1);
           return isNew || isLong;
         });
-  }
-
-  private static @Nullable ByteBuffer copyKey(LogRecord record) {
-    ByteBuffer key = record.key();
-    return key == null || key.remaining() > MAX_KEY_BYTES
-        ? null
-        : ByteBuffer.allocate(key.remaining()).put(key).flip();
   }
 
   /**
@@ -214,29 +157,13 @@ final class WaitingKeys {
    * records of the slice: at the front, and if the keys of the pass are unknown or too many.
    */
   List<ByteBuffer> neededAt(long offset) {
-    return offset >= ahead ? List.of() : get(this::keysOfPass);
-  }
-
-  private List<ByteBuffer> keysOfPass() {
-    List<ByteBuffer> found = new ArrayList<>();
-    for (Key key : keys.values()) {
-      if (key.isInPass) {
-        if (key.bytes == null || found.size() == SliceFilter.MAX_KEYS) {
-          return List.of();
-        }
-        found.add(key.bytes);
-      }
-    }
-    return found;
+    return offset >= ahead ? List.of() : get(keys::keysOfPass);
   }
 
   private void advance(long position) {
     ahead = Math.max(ahead, position);
-    for (Key key : keys.values()) {
-      key.first = key.firstAt(position);
-    }
-    keys.values().removeIf(key -> key.first > key.last || key.first >= ahead);
-    isFull = keys.size() >= KeyProgress.MAX_KEYS;
+    keys.advance(position, ahead);
+    reachedLimit = limit.update(keys.size());
   }
 
   /** Gives up the waiting records before an offset, because the consumer skips trimmed records. */
@@ -244,7 +171,7 @@ final class WaitingKeys {
     if (isActive()) {
       run(
           () -> {
-            keys.values().forEach(key -> key.first = Math.max(key.first, offset));
+            keys.skipTo(offset, ahead);
             advance(offset);
           });
     }
@@ -254,16 +181,16 @@ final class WaitingKeys {
    * Follows an idle slice's position, and makes all keys due after a seek, pause or resume of its
    * group. Returns whether any key is left.
    */
-  boolean update(long position, long nowNanos) {
+  boolean update(long position) {
     GroupSeeks seeks = call.log().positions().seeks();
     return get(
         () -> {
           advance(position);
           if (seeks.hasChanged(call.group(), lastSeek)) {
-            keys.values().forEach(key -> key.endWait(nowNanos));
+            keys.endWaits();
           }
           lastSeek = Math.max(lastSeek, seeks.last());
-          return !keys.isEmpty();
+          return keys.size() > 0;
         });
   }
 
@@ -274,44 +201,24 @@ final class WaitingKeys {
 
   /** Returns the lowest offset of a due key that is at least {@code from}, or {@link #NONE_DUE}. */
   long firstDue(long from, long nowNanos) {
-    return get(
-        () ->
-            keys.values().stream()
-                .filter(key -> key.isDueFrom(from, nowNanos))
-                .mapToLong(key -> key.first)
-                .min()
-                .orElse(NONE_DUE));
+    long first = get(() -> keys.firstDue(from, nowNanos));
+    return first == Long.MAX_VALUE ? NONE_DUE : first;
   }
 
   /** Returns the time until the next key is due, which is 0 if a key is due now. */
   long nanosUntilDue(long nowNanos) {
     return get(
-        () ->
-            keys.values().stream()
-                .mapToLong(key -> Math.max(0, key.dueNanos - nowNanos))
-                .min()
-                .orElse(Timings.MAX_RETRY_LATER_NANOS));
+        () -> keys.size() == 0 ? Timings.MAX_RETRY_LATER_NANOS : keys.nanosUntilDue(nowNanos));
   }
 
   /** Adds the due keys that a pass at an offset can reach. Returns whether it has added any. */
   boolean joinPass(long offset, long nowNanos) {
-    return get(
-        () -> {
-          boolean hasJoined = false;
-          for (Key key : keys.values()) {
-            if (!key.isInPass && key.isDueFrom(offset, nowNanos)) {
-              key.endWait(nowNanos);
-              key.isInPass = true;
-              hasJoined = true;
-            }
-          }
-          return hasJoined;
-        });
+    return get(() -> keys.joinPass(offset, nowNanos));
   }
 
   /** Takes all keys out of the pass. They stay due. */
   void endPass() {
-    run(() -> keys.values().forEach(key -> key.isInPass = false));
+    run(keys::endPass);
   }
 
   /** Records that all selected records before a position are handled. */
@@ -338,7 +245,7 @@ final class WaitingKeys {
                     Math.max(ahead, position),
                     position,
                     lastSeek,
-                    keys.values().stream().map(key -> key.storedAt(position)).toList()));
+                    keys.storedAt(position)));
     KeyProgress unfinished = progress.from(0);
     return unfinished.keys().isEmpty() ? null : unfinished;
   }
@@ -350,20 +257,17 @@ final class WaitingKeys {
     }
     lock.lock();
     try {
-      Key oldest = null;
-      for (Key key : keys.values()) {
-        oldest = oldest == null || key.first < oldest.first ? key : oldest;
-      }
+      KeySchedule.Oldest oldest = keys.oldest();
       if (oldest == null) {
         return null;
       }
       // Every step of the consumer asks, so format the text only when it changes.
-      Summary current = new Summary(oldest.first, oldest.reason, keys.size());
+      Summary current = new Summary(oldest, keys.size(), reachedLimit);
       if (!current.equals(summary)) {
         summary = current;
         problem =
             ConsumerProblem.waitingKeys(
-                current.offset, current.reason, slice, current.keys, isFull);
+                oldest.offset(), oldest.reason(), slice, current.keys, current.limit);
       }
       return problem;
     } finally {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * varint  offset minus the previous range's offset, or minus 0
  * </pre>
  *
- * A varint is zigzag-encoded, with seven bits per byte and the lowest bits first.
+ * {@link Varints} describes a varint.
  */
 public final class PackedCommits {
   /** The maximum number of commits in one run. */
@@ -108,8 +108,8 @@ public final class PackedCommits {
       } else {
         rangeAt = ranges.position();
         ranges.put((byte) slice).put((byte) slice);
-        putVarint(ranges, commit.generation() - generation);
-        putVarint(ranges, commit.position() - offset);
+        Varints.put(ranges, commit.generation() - generation);
+        Varints.put(ranges, commit.position() - offset);
         generation = commit.generation();
         offset = commit.position();
       }
@@ -132,8 +132,8 @@ public final class PackedCommits {
     while (ranges.hasRemaining()) {
       int first = nextByte(ranges);
       int last = nextByte(ranges);
-      generation += nextVarint(ranges);
-      offset += nextVarint(ranges);
+      generation += Varints.next(ranges);
+      offset += Varints.next(ranges);
       check(first <= last && last < slices && generation != 0 && offset >= 0);
       check(commits.size() + last - first < MAX_COMMITS);
       for (int slice = first; slice <= last; slice++) {
@@ -141,24 +141,6 @@ public final class PackedCommits {
       }
     }
     return commits;
-  }
-
-  private static void putVarint(ByteBuffer to, long value) {
-    long rest = (value << 1) ^ (value >> 63);
-    for (; rest >>> 7 != 0; rest >>>= 7) {
-      to.put((byte) (rest | 0x80));
-    }
-    to.put((byte) rest);
-  }
-
-  private static long nextVarint(ByteBuffer from) {
-    long zigzag = 0;
-    for (int shift = 0, next = 0x80; next >= 0x80; shift += 7) {
-      check(shift < Long.SIZE);
-      next = nextByte(from);
-      zigzag |= (next & 0x7fL) << shift;
-    }
-    return (zigzag >>> 1) ^ -(zigzag & 1);
   }
 
   private static int nextByte(ByteBuffer from) {

@@ -4,6 +4,7 @@ import io.raftlog.ConsumeOptions;
 import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.consumer.call.ConsumerPorts;
 import io.raftlog.internal.consumer.call.Handling;
+import io.raftlog.internal.consumer.call.KeyBudget;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.port.LogPort;
 import io.raftlog.internal.subscription.DeliveryThreads;
@@ -15,7 +16,7 @@ import java.util.function.Function;
 
 /**
  * Builds a consumer's ports from the few methods that a test needs. By default, the clock stands
- * still.
+ * still. The heap has 256 MiB.
  */
 public final class FakePorts {
   private FakePorts() {}
@@ -23,6 +24,7 @@ public final class FakePorts {
   /** Returns a call whose log and ports implement the named methods, given their arguments. */
   public static ConsumeCall call(
       ConsumeOptions options, Map<String, Function<Object[], Object>> methods) {
+    KeyBudget keyBudget = new KeyBudget(256L << 20);
     Object ports =
         Proxy.newProxyInstance(
             LogPort.class.getClassLoader(),
@@ -31,6 +33,7 @@ public final class FakePorts {
                 switch (method.getName()) {
                   case "threads", "timer" -> proxy;
                   case "nowNanos" -> methods.getOrDefault("nowNanos", none -> 0L).apply(arguments);
+                  case "keyBudget" -> keyBudget;
                   default ->
                       Objects.requireNonNull(methods.get(method.getName()), method.getName())
                           .apply(arguments);

@@ -18,7 +18,8 @@ class OldSlicesTest {
   }
 
   private static KeyProgress takeOver(int index, int count, Progress... marks) {
-    return new OldSlices(List.of(marks), COMMITTED).progressOf(index, count, COMMITTED);
+    return new OldSlices(List.of(marks), COMMITTED)
+        .progressOf(index, count, COMMITTED, KeyProgress.FEW_KEYS);
   }
 
   @Test
@@ -51,13 +52,13 @@ class OldSlicesTest {
 
     KeyProgress progress = takeOver(0, 3, waiting(0, 1 << 30, even), waiting(1, 1 << 30, odd));
 
-    assertThat(progress.keys()).hasSize(KeyProgress.MAX_KEYS);
-    assertThat(progress.ahead()).isEqualTo(COMMITTED + 3L * KeyProgress.MAX_KEYS);
+    assertThat(progress.keys()).hasSize(KeyProgress.FEW_KEYS);
+    assertThat(progress.ahead()).isEqualTo(COMMITTED + 3L * KeyProgress.FEW_KEYS);
   }
 
   private static List<KeyProgress.Key> keys(long firstHash) {
     return LongStream.iterate(firstHash, hash -> hash + 6)
-        .limit(KeyProgress.MAX_KEYS)
+        .limit(KeyProgress.FEW_KEYS)
         .mapToObj(hash -> new KeyProgress.Key(hash, COMMITTED + hash, COMMITTED + hash, 0))
         .toList();
   }

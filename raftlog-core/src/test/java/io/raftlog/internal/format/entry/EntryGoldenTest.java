@@ -89,12 +89,37 @@ class EntryGoldenTest {
         List.of(new KeyProgress.Key(0xfffffff1L, 9, 30, 1_000), new KeyProgress.Key(5, 12, 12, 0));
     List<ControlRun> runs =
         List.of(
-            ControlRun.Claim.keepingKeys(slice, 3, 7),
+            ControlRun.Claim.keepingKeys(slice, 3, 7).keeping(ControlRun.Claim.KeptKeys.FEW),
             new ControlRun.Position(slice, 5, 9).withKeys(new KeyProgress(2, 40, 13, 6, keys)));
 
     GoldenBytes.assertGolden(
         "entry/records_waiting_keys", SampleEntries.controlRuns(runs), WHEN_CHANGED);
     RunCursor run = new RunCursor(ByteBuffer.wrap(GoldenBytes.read("entry/records_waiting_keys")));
+    for (ControlRun expected : runs) {
+      assertThat(run.nextRun()).isTrue();
+      assertThat(run.control()).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void shouldWriteAndReadTheGoldenBytesOfManyWaitingKeys() {
+    SubscriptionId slice = SubscriptionId.of("hooks").slice(1, 4);
+    List<KeyProgress.Key> changed =
+        List.of(
+            new KeyProgress.Key(5, 12, 12, 2_000),
+            new KeyProgress.Key(9, 13, 50, 0),
+            new KeyProgress.Key(13, 14, 14, 2_000),
+            new KeyProgress.Key(0xfffffff1L, 9, 30, 1_000));
+    List<ControlRun> runs =
+        List.of(
+            ControlRun.Claim.keepingKeys(slice, 3, 7),
+            new ControlRun.Position(slice, 5, 9)
+                .withKeys(new KeyChanges(1, 2, 40, 13, 6, 8, 11, List.of(1L, 401L), changed)));
+
+    GoldenBytes.assertGolden(
+        "entry/records_many_waiting_keys", SampleEntries.controlRuns(runs), WHEN_CHANGED);
+    RunCursor run =
+        new RunCursor(ByteBuffer.wrap(GoldenBytes.read("entry/records_many_waiting_keys")));
     for (ControlRun expected : runs) {
       assertThat(run.nextRun()).isTrue();
       assertThat(run.control()).isEqualTo(expected);

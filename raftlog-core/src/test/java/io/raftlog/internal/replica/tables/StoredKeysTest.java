@@ -3,12 +3,15 @@ package io.raftlog.internal.replica.tables;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.ControlRun.Claim.KeptKeys;
 import io.raftlog.internal.format.entry.ControlRun.Seek.Mode;
 import io.raftlog.internal.format.entry.GoldenBytes;
+import io.raftlog.internal.format.entry.KeyChanges;
 import io.raftlog.internal.format.entry.KeyProgress;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -161,19 +164,98 @@ class StoredKeysTest {
         .containsExactly(new GroupMarks.Progress(2, 1, 15, KEYS));
   }
 
+  private static KeyProgress many(long sequence, int count) {
+    return new KeyProgress(
+        sequence,
+        50,
+        21,
+        1,
+        LongStream.range(0, count)
+            .mapToObj(hash -> new KeyProgress.Key(hash, 10 + hash % 7, 40, hash))
+            .toList());
+  }
+
+  private ControlRun.Position changeOf(KeyProgress base, KeyProgress next) {
+    return commitOf(10).withKeys(KeyChanges.between(base, next));
+  }
+
+  @Test
+  void shouldApplyChangesOnlyOnceAndOnlyToTheirBase() {
+    ControlRun.Position first = changeOf(KEYS, many(3, 40));
+    ControlRun.Position second = changeOf(many(3, 40), many(4, 35));
+    assertThat(table.check(second)).isEqualTo(PositionTable.Answer.FENCED);
+
+    table.apply(first, ++index);
+    table.apply(second, ++index);
+
+    assertThat(slice().keys()).isEqualTo(many(4, 35));
+    assertThat(table.check(first)).isEqualTo(PositionTable.Answer.DONE);
+    assertThat(table.check(second)).isEqualTo(PositionTable.Answer.DONE);
+  }
+
+  @Test
+  void shouldRejectOnlyChangesThatAddKeysToAFullTable() {
+    int max = KeyProgress.MAX_STORED_KEYS;
+    KeyProgress full = many(3, max);
+    table.apply(changeOf(KEYS, full), ++index);
+
+    assertThat(table.check(changeOf(full, many(4, max + 1))))
+        .isEqualTo(PositionTable.Answer.FENCED);
+    assertThat(table.check(changeOf(full, many(4, max).before(30))))
+        .isEqualTo(PositionTable.Answer.NEXT);
+  }
+
+  @Test
+  void shouldDropOnlyManyKeysAtAClaimOfTheLastRelease() {
+    table.apply(claimOf(SLICE).keeping(KeptKeys.FEW), ++index);
+    assertThat(slice().keys()).isEqualTo(KEYS);
+    table.apply(changeOf(KEYS, many(3, 33)), ++index);
+    table.apply(claimOf(SLICE), ++index);
+    assertThat(slice().keys()).isEqualTo(many(3, 33));
+
+    table.apply(claimOf(SLICE).keeping(KeptKeys.FEW), ++index);
+
+    assertThat(slice().keys()).isNull();
+  }
+
+  @Test
+  void shouldDropManyKeysOfAnEarlierSliceAtAClaimOfTheLastRelease() {
+    table.apply(changeOf(KEYS, many(3, 33)), ++index);
+    seek(Mode.RESLICE, 3, 0);
+    table.apply(claimOf(GROUP.slice(0, 3)), ++index);
+    assertThat(table.marks().progressOf(GROUP))
+        .containsExactly(new GroupMarks.Progress(2, 1, 10, many(3, 33)));
+
+    table.apply(claimOf(GROUP.slice(0, 3)).keeping(KeptKeys.FEW), ++index);
+
+    assertThat(table.marks().progressOf(GROUP)).containsExactly(new GroupMarks.Progress(2, 1, 10));
+  }
+
+  @Test
+  void shouldStoreManyKeysInTheGoldenBytes() {
+    table.apply(changeOf(KEYS, many(3, 33)), ++index);
+
+    assertGolden("stored/many_waiting_keys");
+  }
+
   @Test
   void shouldStoreTheKeysOfASliceAndOfAnEarlierSliceInTheGoldenBytes() {
     seek(Mode.RESLICE, 3, 0);
     SubscriptionId slice = GROUP.slice(0, 3);
     table.apply(
         new ControlRun.Position(slice, table.get(slice).generation(), 10).withKeys(KEYS), ++index);
+
+    assertGolden("stored/waiting_keys");
+  }
+
+  private void assertGolden(String resource) {
     byte[] stores = PositionTableCodec.encodeStores(table);
     ByteBuffer bytes = ByteBuffer.allocate(PositionTableCodec.encodedBytes(table) + stores.length);
     PositionTableCodec.encode(table, bytes);
 
     GoldenBytes.assertGolden(
-        "stored/waiting_keys", bytes.put(stores).flip(), "A change needs a new feature level.");
-    ByteBuffer golden = ByteBuffer.wrap(GoldenBytes.read("stored/waiting_keys"));
+        resource, bytes.put(stores).flip(), "A change needs a new feature level.");
+    ByteBuffer golden = ByteBuffer.wrap(GoldenBytes.read(resource));
     PositionTable stored = PositionTableCodec.decode(golden);
     PositionTableCodec.decodeStores(golden, stored);
     assertThat(stored.all()).isEqualTo(table.all());

@@ -52,9 +52,10 @@ public final class Positions {
           "PositionFencing",
           () -> "entry " + index + " holds " + claim + ", in force is " + state);
       long position = state == null ? claim.position() : state.position();
+      KeyProgress keys = state == null ? null : state.keys();
       states.put(
           run.subscription(),
-          new State(index, position, state != null && claim.keepsKeys() ? state.keys() : null));
+          new State(index, position, keys != null && claim.keeps(keys) ? keys : null));
       began.put(new Owner(name, index), position);
       reached.put(new Owner(name, index), position);
       return;
@@ -169,6 +170,11 @@ public final class Positions {
     states.put(slice, new State(UNOWNED, position, null));
   }
 
+  /** The waiting keys of a slice that has any. */
+  public KeyProgress keysOf(SubscriptionId slice) {
+    return Objects.requireNonNull(Objects.requireNonNull(states.get(slice)).keys());
+  }
+
   /** The committed offset of each slice of a group. */
   public Map<SubscriptionId, Long> of(SubscriptionId group) {
     return states.entrySet().stream()
@@ -179,7 +185,7 @@ public final class Positions {
   private void move(long index, ControlRun.Position moved, @Nullable State state) {
     String name = moved.subscription().toString();
     KeyProgress old = state == null ? null : state.keys();
-    KeyProgress keys = moved.keys();
+    KeyProgress keys = moved.keys() == null ? null : moved.keys().applyTo(old);
     boolean hasNewerKeys = keys != null && (old == null || old.sequence() < keys.sequence());
     Violation.unless(
         state != null

@@ -173,7 +173,7 @@ final class GroupHistory {
         owner.committed = moved.position();
         if (moved.keys() != null) {
           world.counters.add("consumer.log.waitingKeys");
-          owner.keys.add(moved);
+          owner.keys.add(moved, positions.keysOf(slice));
         }
         long stored = confirmed.getOrDefault(slice, ControlRun.UNTRACKED);
         owner.confirmed = stored == ControlRun.UNTRACKED ? Long.MAX_VALUE : stored;

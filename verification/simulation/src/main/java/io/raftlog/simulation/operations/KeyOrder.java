@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -37,9 +36,8 @@ final class KeyOrder {
       this.mustOmit = (BitSet) storedBySlice.getOrDefault(slice, new BitSet()).clone();
     }
 
-    /** Adds a commit with waiting keys. */
-    void add(ControlRun.Position commit) {
-      KeyProgress keys = Objects.requireNonNull(commit.keys());
+    /** Adds a commit, and the waiting keys that it has left in the log. */
+    void add(ControlRun.Position commit, KeyProgress keys) {
       for (LogRecord record : records.subList((int) commit.position(), (int) keys.ahead())) {
         if (isIn(slice, record) && keys.keys().stream().noneMatch(key -> covers(key, record))) {
           committed.set((int) record.offset());
@@ -144,7 +142,7 @@ final class KeyOrder {
 
   Tenure add(ControlRun.Claim claim) {
     SubscriptionId slice = claim.subscription();
-    if (!claim.keepsKeys()) {
+    if (claim.keptKeys() == ControlRun.Claim.KeptKeys.NONE) {
       storedBySlice.remove(slice);
       records.stream()
           .filter(record -> isIn(slice, record))
