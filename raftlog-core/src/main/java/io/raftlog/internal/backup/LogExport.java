@@ -8,7 +8,6 @@ import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.ShiftedStorage;
 import io.raftlog.internal.replica.trim.ExportHolds;
 import io.raftlog.internal.replica.trim.HeldLog;
-import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.support.WriteWaiter;
 import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
@@ -21,10 +20,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +31,6 @@ import org.slf4j.LoggerFactory;
 public final class LogExport {
   private static final Logger LOG = LoggerFactory.getLogger(LogExport.class);
   static final int READ_BYTES = 1 << 20;
-  private static final long POLL_MILLIS = 100;
 
   /** Reads a log's stored entries, starting at an index. */
   public interface Entries {
@@ -46,14 +40,13 @@ public final class LogExport {
   private LogExport() {}
 
   /** See {@link LogBackup#export}. */
-  public static LogBackup ofRunning(
-      ExportHolds holds, BooleanSupplier isRunning, String logId, BackupTarget file)
+  public static LogBackup ofRunning(ExportHolds holds, ExportWaits waits, BackupTarget file)
       throws IOException {
-    try (HeldLog log = hold(holds, isRunning, logId)) {
+    String logId = waits.logId();
+    try (HeldLog log = hold(holds, waits)) {
       BackupHeader header =
           new BackupHeader(logId, log.lastIndex(), log.lastIndex(), log.checkpoint());
-      return write(
-          header, repairing(index -> log.read(index, READ_BYTES), holds, isRunning, logId), file);
+      return write(header, repairing(index -> log.read(index, READ_BYTES), holds, waits), file);
     } catch (StorageException | MalformedEntryException e) {
       throw failedRead(logId, e);
     }
@@ -63,11 +56,10 @@ public final class LogExport {
     return failure(logId, e.getMessage() + "; retry the export, or use another node", e);
   }
 
-  static HeldLog hold(ExportHolds holds, BooleanSupplier isRunning, String logId)
-      throws IOException {
+  static HeldLog hold(ExportHolds holds, ExportWaits waits) throws IOException {
     CompletableFuture<HeldLog> hold = holds.hold();
     try {
-      return await(hold, isRunning, logId);
+      return waits.await(hold);
     } catch (InterruptedIOException e) {
       var unused = hold.thenAccept(HeldLog::close);
       throw e;
@@ -78,44 +70,21 @@ public final class LogExport {
    * Wraps a source of entries so that, if a read finds a corrupted entry, the entry is fetched from
    * another member and the read is retried.
    */
-  static Entries repairing(
-      Entries entries, ExportHolds holds, BooleanSupplier isRunning, String logId) {
+  static Entries repairing(Entries entries, ExportHolds holds, ExportWaits waits) {
     return index -> {
       try {
         return entries.from(index);
       } catch (StorageException | MalformedEntryException e) {
-        if (await(holds.repair(index, e), isRunning, logId)) {
+        if (waits.await(holds.repair(index, e))) {
           return entries.from(index);
         }
         throw failure(
-            logId,
+            waits.logId(),
             "%s; the entry could not be repaired, so export on another node. If that fails too, `raftlog status` gives the remedy"
                 .formatted(e.getMessage()),
             e);
       }
     };
-  }
-
-  static <T> T await(CompletableFuture<T> answer, BooleanSupplier isRunning, String logId)
-      throws IOException {
-    while (isRunning.getAsBoolean()) {
-      try {
-        return ModuleWaits.get(answer, POLL_MILLIS, TimeUnit.MILLISECONDS);
-      } catch (TimeoutException e) {
-        // Poll again, since a replica that has stopped never completes the future.
-      } catch (ExecutionException e) {
-        Throwable cause = Objects.requireNonNull(e.getCause());
-        throw failure(
-            logId,
-            "%s; retry later, or export on another node".formatted(cause.getMessage()),
-            cause);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException("the export of log %s was interrupted".formatted(logId));
-      }
-    }
-    throw failure(
-        logId, "it has stopped on this node; close the node, and use exportStopped", null);
   }
 
   /** See {@link LogBackup#exportStopped}. The caller must have opened the storage. */

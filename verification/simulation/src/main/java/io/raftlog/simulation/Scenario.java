@@ -24,6 +24,7 @@ record Scenario(String property, long searchSeconds, Factory factory) {
           new Scenario("tables", 20, TableTrial::new),
           new Scenario("deadLetters", 10, DeadLetterTrial::new),
           new Scenario("pipelines", 20, PipelineTrial::new),
+          new Scenario("waitingKeys", 15, WaitingKeysTrial::new),
           new Scenario("queues", 15, QueueTrial::new),
           new Scenario("deciders", 10, DeciderTrial::new),
           new Scenario("events", 10, EventsTrial::new),

@@ -30,6 +30,9 @@ final class RaftChecks {
   /** Begins to check a replica that has recovered, and has not run yet. */
   void onOpen(Replica replica) {
     String storageId = replica.config().storageId();
+    if (site.restoredLogs.contains(storageId)) {
+      return;
+    }
     LogImage durable = durableImages.computeIfAbsent(storageId, id -> new LogImage());
     CheckedReplica checked = new CheckedReplica(site, replica, new LogImage(durable), durable);
     replicas.put(storageId, checked);
@@ -42,6 +45,9 @@ final class RaftChecks {
 
   /** Checks a replica's write, and returns the action to run if that write becomes durable. */
   Runnable onWrite(String storageId, StorageWrite write) {
+    if (site.restoredLogs.contains(storageId)) {
+      return () -> {};
+    }
     try {
       CheckedReplica replica = replicas.get(storageId);
       if (replica == null) {

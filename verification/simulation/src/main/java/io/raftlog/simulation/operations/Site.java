@@ -63,6 +63,9 @@ final class Site {
   /** The storage ids of the logs whose deletion was acknowledged. */
   final Set<String> deletedLogs = new HashSet<>();
 
+  /** The logs that were restored from a backup, whose history {@link RaftChecks} has not seen. */
+  final Set<String> restoredLogs = new HashSet<>();
+
   /** Every replica with a key index that was ever opened. */
   final List<Replica> indexedReplicas = new ArrayList<>();
 
