@@ -267,10 +267,7 @@ public final class Retries {
     slice.batchLimit.recordFailed();
     slice.attempts.parked(record.offset());
     slice.inheritedFailureOffset = -1;
-    if (slice.claim.keys.park(record, nanos, reason, slice.longWait.lastSeek())) {
-      slice.requestCommit();
-    }
-    slice.moveTo(record.offset() + 1);
+    slice.park(record, nanos, reason);
   }
 
   private static long nanosOf(RetryLaterException later) {

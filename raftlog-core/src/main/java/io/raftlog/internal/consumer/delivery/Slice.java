@@ -389,6 +389,33 @@ public final class Slice {
     dropHandled();
   }
 
+  /**
+   * Makes the next record and the later records of its key wait. At the front, the slice keeps its
+   * other records, because an outage of thousands of keys would otherwise need a read for each key.
+   */
+  void park(LogRecord record, long nanos, String reason) {
+    boolean isAtFront = record.offset() >= claim.keys.ahead();
+    if (claim.keys.park(record, nanos, reason, longWait.lastSeek())) {
+      requestCommit();
+    }
+    if (!isAtFront || claim.keys.isFull()) {
+      moveTo(record.offset() + 1);
+      return;
+    }
+    advancePast(record.offset());
+    for (int left = chunks.size(); left > 0; left--) {
+      Chunk chunk = chunks.element();
+      List<LogRecord> kept = claim.keys.select(chunk.records);
+      if (kept.isEmpty()) {
+        chunk.release.run();
+      } else {
+        chunks.add(new Chunk(kept, chunk.nextOffset, chunk.release));
+      }
+      chunks.remove();
+      recordCount -= chunk.records.size() - kept.size();
+    }
+  }
+
   /** Removes the handled records, and returns their number. */
   int dropHandled() {
     int before = recordCount;

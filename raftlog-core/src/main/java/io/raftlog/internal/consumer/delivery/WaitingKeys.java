@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * slice skips the records of waiting keys. When a key is due, the cursor goes back, and a
  * <i>pass</i> delivers the records of all due keys in log order. {@link KeyTurns} moves the cursor.
  *
- * <p>Records are {@linkplain #select selected} when they are read. The slice must therefore discard
- * its buffered records whenever a key begins to wait, or joins or leaves a pass.
+ * <p>Records are {@linkplain #select selected} when they are read. The slice must therefore select its buffered records again whenever a key begins to wait, and discard them whenever a key joins or leaves a pass.
  */
 final class WaitingKeys {
   /** The result of {@link #firstDue} if no key is due. */

@@ -1,5 +1,6 @@
 package io.raftlog.internal.consumer.delivery;
 
+import io.raftlog.internal.format.entry.KeyProgress;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -92,6 +93,23 @@ class PassReadsTest {
 
     assertThat(last().from).isEqualTo(11);
     assertThat(last().filter.keys()).containsOnly(UTF_8.encode("a"), UTF_8.encode("b"));
+  }
+
+  @Test
+  void shouldKeepTheOtherRecordsWhenAKeyBeginsToWaitAtTheFront() {
+    slice.claim.hold();
+    slice.moveTo(10);
+    step();
+    reply(14, record(10, "a"), record(11, "b"), record(12, "a"), record(13, "c"));
+
+    slice.park(record(10, "a"), TimeUnit.SECONDS.toNanos(1), "down");
+
+    assertThat(slice.nextRecords()).extracting(LogRecord::offset).containsExactly(11L, 13L);
+    assertThat(slice.recordCount()).isEqualTo(2);
+    assertThat(slice.claim.keys.progressAt(14).keys())
+        .singleElement()
+        .returns(10L, KeyProgress.Key::first)
+        .returns(12L, KeyProgress.Key::last);
   }
 
   private void park(LogRecord record, int seconds) {
