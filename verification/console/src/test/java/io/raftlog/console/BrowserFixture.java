@@ -73,7 +73,8 @@ public final class BrowserFixture {
             reader = trimAheadOfReader(node.createLog("events").join());
         case "let a key wait" -> letKeyWait(node.createLog("hooks").join());
         case "fail two invoices" -> failInvoices(node.createLog("invoices").join());
-        case "append an invoice" -> node.log("invoices").append("late", 0, message("invoice-late", "{}")).join();
+        case "append an invoice" ->
+            node.log("invoices").append("late", 0, message("invoice-late", "{}")).join();
         case "fix the printer" -> isPrinterFixed = true;
         case "move the reader" -> reader.commit(4).join();
         default -> throw new IllegalArgumentException("unknown command: " + command);

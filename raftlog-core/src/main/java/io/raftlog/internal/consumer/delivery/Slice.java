@@ -405,7 +405,7 @@ public final class Slice {
     advancePast(record.offset());
     for (int left = chunks.size(); left > 0; left--) {
       Chunk chunk = chunks.element();
-      List<LogRecord> kept = claim.keys.select(chunk.records);
+      List<LogRecord> kept = claim.keys.selectAgain(chunk.records, record);
       if (kept.isEmpty()) {
         chunk.release.run();
       } else {

@@ -1,6 +1,5 @@
 package io.raftlog.internal.consumer.delivery;
 
-import io.raftlog.internal.format.entry.KeyProgress;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +8,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.consumer.call.ConsumeCall;
+import io.raftlog.internal.format.entry.KeyProgress;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.support.SliceFilter;
 import java.nio.ByteBuffer;
