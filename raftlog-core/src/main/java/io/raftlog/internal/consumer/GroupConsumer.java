@@ -61,7 +61,7 @@ final class GroupConsumer implements ConsumerFeed, ConsumerInternals, SliceOwner
   private final ConsumeCall call;
   private final long id;
   private final Runnable onChange;
-  private final SerialTasks tasks = new SerialTasks();
+  private final SerialTasks tasks = new SerialTasks(this::tryHandOver);
   private final Executor serial = task -> tasks.execute(() -> run(task));
   private final Lifecycle lifecycle = new Lifecycle();
   private final Map<Integer, Slice> slices = new TreeMap<>();
@@ -385,6 +385,14 @@ final class GroupConsumer implements ConsumerFeed, ConsumerInternals, SliceOwner
         && !status.ownsSlices()
         && (assigned().get(0)
             || call.log().positions().get(call.group().slice(0, call.options().slices())) != null);
+  }
+
+  private boolean tryHandOver(Runnable steps) {
+    if (call.ports().threads().hasWaitingTasks()) {
+      return false;
+    }
+    call.ports().threads().execute(steps);
+    return true;
   }
 
   private void run(Runnable task) {
