@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 public record ExportWaits(String logId, TaskTimer timer, BooleanSupplier isRunning) {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  <T> T await(CompletableFuture<T> answer) throws IOException {
+  public <T> T await(CompletableFuture<T> answer) throws IOException {
     while (isRunning.getAsBoolean()) {
       try {
         return timer.await(answer, POLL_NANOS);

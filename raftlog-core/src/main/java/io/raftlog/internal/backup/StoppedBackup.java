@@ -87,11 +87,14 @@ public final class StoppedBackup {
         add(name, created.storageId(), created.template().options());
       }
       if (created != null && plain.contains(name)) {
-        omissions.add(
-            "log %s: the statically configured log is left out, because a log created at runtime has the same name"
-                .formatted(name));
+        omissions.add(hidden(name));
       }
     }
+  }
+
+  static String hidden(String name) {
+    return "log %s: the statically configured log is left out, because a log created at runtime has the same name"
+        .formatted(name);
   }
 
   private CatalogState newestCatalog() throws IOException {

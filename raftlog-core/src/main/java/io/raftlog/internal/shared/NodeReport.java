@@ -4,6 +4,7 @@ import io.raftlog.LogStatus;
 import io.raftlog.spi.CertificateStatus;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The state of a member, for the admin endpoint, Actuator and Micrometer. Each log has its own
@@ -21,6 +22,7 @@ import java.util.List;
  * @param certificates the certificates that the transport, the client port and the admin endpoints
  *     present and trust, each listed once, earliest expiry first. Omits a port that uses the
  *     application's own TLS contexts
+ * @param backup the state of the scheduled backup; empty if the builder names no folder
  */
 public record NodeReport(
     String cluster,
@@ -28,4 +30,5 @@ public record NodeReport(
     boolean isCallbackExecutorStalled,
     Duration eventLoopDelay,
     double starvedShare,
-    List<CertificateStatus> certificates) {}
+    List<CertificateStatus> certificates,
+    Optional<BackupStatus> backup) {}

@@ -41,12 +41,14 @@ public final class ExportHolds {
       return;
     }
     long durable = Math.min(parts.core().durableIndex(), applier.appliedIndex());
-    durable = Math.max(durable, applier.marks().base().index());
+    long base = applier.marks().base().index();
+    durable = Math.max(durable, base);
     List<LogEntry> unwritten = new ArrayList<>();
     for (long index = durable + 1; index <= applier.appliedIndex(); index++) {
       unwritten.add(Objects.requireNonNull(parts.tail().get(index)));
     }
-    HeldLog log = new HeldLog(parts.storage(), applier.checkpoint().encode(), durable, unwritten);
+    HeldLog log =
+        new HeldLog(parts.storage(), applier.checkpoint().encode(), base, durable, unwritten);
     held.add(log);
     result.complete(log);
   }

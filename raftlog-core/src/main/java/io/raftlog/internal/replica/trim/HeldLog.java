@@ -20,6 +20,7 @@ public final class HeldLog implements AutoCloseable {
 
   private final LogStorage storage;
   private final ByteBuffer checkpoint;
+  private final long baseIndex;
   private final long durableIndex;
 
   /** The entries after {@link #durableIndex}: committed, but perhaps not in this storage yet. */
@@ -30,9 +31,15 @@ public final class HeldLog implements AutoCloseable {
   private long seenIndex = -1;
   private long seenNanos;
 
-  HeldLog(LogStorage storage, ByteBuffer checkpoint, long durableIndex, List<LogEntry> unwritten) {
+  HeldLog(
+      LogStorage storage,
+      ByteBuffer checkpoint,
+      long baseIndex,
+      long durableIndex,
+      List<LogEntry> unwritten) {
     this.storage = storage;
     this.checkpoint = checkpoint;
+    this.baseIndex = baseIndex;
     this.durableIndex = durableIndex;
     this.unwritten = unwritten;
   }
@@ -40,6 +47,11 @@ public final class HeldLog implements AutoCloseable {
   /** The encoded checkpoint at {@link #lastIndex}. */
   public ByteBuffer checkpoint() {
     return checkpoint;
+  }
+
+  /** The last entry that the node had deleted when the hold began. */
+  public long baseIndex() {
+    return baseIndex;
   }
 
   public long lastIndex() {
@@ -51,8 +63,13 @@ public final class HeldLog implements AutoCloseable {
    * Blocks.
    */
   public List<LogEntry> read(long fromIndex, int maxBytes) {
-    passedIndex = fromIndex - 1;
+    releaseBefore(fromIndex);
     return peek(fromIndex, maxBytes);
+  }
+
+  /** Allows the node to delete the entries before an index. */
+  public void releaseBefore(long index) {
+    passedIndex = index - 1;
   }
 
   /**

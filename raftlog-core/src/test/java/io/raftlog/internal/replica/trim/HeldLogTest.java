@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class HeldLogTest {
   @Test
   void shouldHoldUntilTheReaderStalls() {
-    HeldLog log = new HeldLog(null, ByteBuffer.allocate(0), 7, List.of());
+    HeldLog log = new HeldLog(null, ByteBuffer.allocate(0), 0, 7, List.of());
     assertThat(log.deletableIndex(0)).isZero();
 
     log.read(8, 0);

@@ -1,0 +1,36 @@
+package io.raftlog.internal.shared;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The state of the scheduled backup, as one member last saw it. Reading the state does not access
+ * the folder, so it never blocks.
+ *
+ * @param folder the folder that the member's builder names
+ * @param interval the configured time between two restore points
+ * @param newestPoint the time before which the folder lacks no acknowledged record, whichever
+ *     member wrote the point. It also advances while the cluster is idle. Empty until this member
+ *     has seen a point of its cluster
+ * @param age the age of the newest point, by the monotonic clock. Without a point, the time since
+ *     this member started. It keeps growing while the folder hangs
+ * @param failure why this member's last attempt to read, extend or prune the folder failed; empty
+ *     after a later success
+ */
+public record BackupStatus(
+    String folder,
+    Duration interval,
+    Optional<Instant> newestPoint,
+    Duration age,
+    Optional<String> failure) {
+  /** The age, in intervals, at which a point is stale. Another member has taken over by then. */
+  public static final int STALE_INTERVALS = 5;
+
+  /** Whether the folder has a recent point, and the last attempt to use it did not fail. */
+  public boolean isHealthy() {
+    return failure.isEmpty()
+        && newestPoint.isPresent()
+        && age.compareTo(interval.multipliedBy(STALE_INTERVALS)) < 0;
+  }
+}
