@@ -1,5 +1,7 @@
 package io.raftlog.internal.consumer.delivery;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import io.raftlog.internal.consumer.call.Timings;
 import java.util.Arrays;
 import java.util.Collection;
@@ -17,12 +19,15 @@ import java.util.function.Predicate;
  *   <li>A <i>quiet</i> slice, for which a whole read has had no record, does not wait. A quiet key
  *       therefore passes the backlog of the other slices.
  *   <li>The wait ends after {@link #MAX_SLOWDOWN} times the time that a typical waiting slice
- *       needed for its records, but no earlier than after a tick. A slow or hung slice thus falls
- *       behind by {@link #MAX_READS_BEHIND} reads, after which no slice waits for it.
+ *       needed for its records. A slow or hung slice thus falls behind by {@link #MAX_READS_BEHIND}
+ *       reads, after which no slice waits for it.
  * </ul>
  */
 final class ReadPace {
-  private static final int MAX_SLOWDOWN = 4;
+  private static final int MAX_SLOWDOWN = 3;
+
+  /** A shorter difference between two slices is usually due to the scheduling of their threads. */
+  private static final long MIN_WAIT_NANOS = MILLISECONDS.toNanos(5);
 
   /** About as many reads as a member's cache of stored entries holds. */
   private static final int MAX_READS_BEHIND = 4;
@@ -72,11 +77,11 @@ final class ReadPace {
   }
 
   /**
-   * Whether a slice that is not quiet must delay its next read.
+   * Returns the longest time by which a slice that is not quiet must delay its next read, or 0.
    *
    * @param hasSpace whether a slice could share a read now
    */
-  static boolean mustWait(
+  static long delayNanos(
       Slice slice, Collection<Slice> slices, Predicate<Slice> hasSpace, long nowNanos) {
     long[] busyNanos = new long[slices.size()];
     long reach = Math.min(SliceReads.NEAR_OFFSETS, MAX_READS_BEHIND * slice.pace.readOffsets);
@@ -94,10 +99,10 @@ final class ReadPace {
       }
     }
     if (!isAnyBehind || finished == 0) {
-      return isAnyBehind;
+      return isAnyBehind ? Timings.TICK_NANOS : 0;
     }
     Arrays.sort(busyNanos, 0, finished);
-    long maxNanos = Math.max(Timings.TICK_NANOS, MAX_SLOWDOWN * busyNanos[finished / 2]);
-    return nowNanos - slice.pace.receivedNanos < maxNanos;
+    long maxNanos = Math.max(MIN_WAIT_NANOS, MAX_SLOWDOWN * busyNanos[finished / 2]);
+    return Math.max(0, maxNanos - (nowNanos - slice.pace.receivedNanos));
   }
 }

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -82,14 +83,6 @@ public final class Slice {
     DEAD_LETTER,
     COMMIT
   }
-
-  /**
-   * The records that one read has returned for this slice.
-   *
-   * @param nextOffset the offset at which the slice continues after these records
-   * @param release returns the chunk's memory to the budget
-   */
-  record Chunk(List<LogRecord> records, long nextOffset, Runnable release) {}
 
   static final State IDLE = new Idle();
 
@@ -255,7 +248,7 @@ public final class Slice {
   }
 
   LogRecord firstRecord() {
-    return firstChunk().records.get(0);
+    return firstChunk().get(0);
   }
 
   int recordCount() {
@@ -268,14 +261,14 @@ public final class Slice {
    */
   List<LogRecord> nextRecords() {
     int maxBatch = batchLimit.records();
-    List<LogRecord> first = firstChunk().records;
+    List<LogRecord> first = firstChunk().records();
     if (first.size() >= maxBatch || chunks.size() == 1) {
       return first; // a read has the same limit in bytes as a batch
     }
     List<LogRecord> batch = new ArrayList<>();
     long bytes = 0;
     for (Chunk chunk : chunks) {
-      for (LogRecord record : chunk.records) {
+      for (LogRecord record : chunk.records()) {
         bytes += bytesOf(record);
         if (batch.size() == maxBatch || (bytes > MAX_BATCH_BYTES && !batch.isEmpty())) {
           return batch;
@@ -300,10 +293,10 @@ public final class Slice {
   long offsetAfter(int count) {
     int rest = count;
     for (Chunk chunk : chunks) {
-      if (rest <= chunk.records.size()) {
-        return rest < chunk.records.size() ? chunk.records.get(rest).offset() : chunk.nextOffset;
+      if (rest <= chunk.size()) {
+        return rest < chunk.size() ? chunk.get(rest).offset() : chunk.nextOffset;
       }
-      rest -= chunk.records.size();
+      rest -= chunk.size();
     }
     throw new IllegalArgumentException("the slice has fewer than %s records".formatted(count));
   }
@@ -333,7 +326,7 @@ public final class Slice {
   /** Advances the position past the records of other slices. No delivery may be running. */
   void skipToNextRecord() {
     Chunk next = chunks.peek();
-    position = next == null ? cursor : next.records().get(0).offset();
+    position = next == null ? cursor : next.get(0).offset();
   }
 
   /** Advances past a batch whose call has settled. Called under the delivery's lock. */
@@ -365,7 +358,7 @@ public final class Slice {
   /** Drops the buffered records, and continues reading at an offset. No delivery may be running. */
   void restartAt(long offset) {
     while (!chunks.isEmpty()) {
-      chunks.remove().release().run();
+      chunks.remove().release.run();
     }
     recordCount = 0;
     readFailure = null;
@@ -403,16 +396,14 @@ public final class Slice {
       return;
     }
     advancePast(record.offset());
-    for (int left = chunks.size(); left > 0; left--) {
-      Chunk chunk = chunks.element();
-      List<LogRecord> kept = claim.keys.selectAgain(chunk.records, record);
-      if (kept.isEmpty()) {
+    long hash = WaitingKeys.hashOf(record);
+    for (Iterator<Chunk> each = chunks.iterator(); each.hasNext(); ) {
+      Chunk chunk = each.next();
+      recordCount -= chunk.removeUnless(hash, claim.keys::select);
+      if (chunk.size() == 0) {
+        each.remove();
         chunk.release.run();
-      } else {
-        chunks.add(new Chunk(kept, chunk.nextOffset, chunk.release));
       }
-      chunks.remove();
-      recordCount -= chunk.records.size() - kept.size();
     }
   }
 
@@ -420,23 +411,10 @@ public final class Slice {
   int dropHandled() {
     int before = recordCount;
     while (hasRecords() && firstRecord().offset() < position) {
-      Chunk first = firstChunk();
-      int handled = 0;
-      while (handled < first.records.size() && first.records.get(handled).offset() < position) {
-        handled++;
-      }
-      Chunk rest =
-          new Chunk(
-              List.copyOf(first.records.subList(handled, first.records.size())),
-              first.nextOffset,
-              first.release);
-      chunks.remove();
-      recordCount -= handled;
-      if (rest.records.isEmpty()) {
+      recordCount -= firstChunk().removeBefore(position);
+      if (firstChunk().size() == 0) {
         isStreaming = true;
-        first.release.run();
-      } else {
-        chunks.addFirst(rest);
+        chunks.remove().release.run();
       }
     }
     return before - recordCount;

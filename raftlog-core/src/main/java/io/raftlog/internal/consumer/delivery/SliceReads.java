@@ -210,6 +210,9 @@ public final class SliceReads {
   private long heldBytes;
   private int pendingClaims;
 
+  /** When the timer ends the delay of a read. */
+  private long wakeUpNanos;
+
   /** When a claim last completed while other claims were pending. */
   private OptionalLong claimedNanos = OptionalLong.empty();
 
@@ -221,6 +224,7 @@ public final class SliceReads {
     this.group = call.group().toString();
     this.slices = slices;
     this.wakeUp = wakeUp;
+    this.wakeUpNanos = call.nowNanos();
   }
 
   /** Hands the records of the finished reads to the slices. */
@@ -303,7 +307,14 @@ public final class SliceReads {
   }
 
   private boolean mustWait(Slice slice, long now) {
-    return hasBacklog(slice.cursor()) && ReadPace.mustWait(slice, slices, this::hasSpace, now);
+    long nanos =
+        hasBacklog(slice.cursor()) ? ReadPace.delayNanos(slice, slices, this::hasSpace, now) : 0;
+    // The periodic tick ends a longer delay.
+    if (nanos > 0 && nanos < Timings.TICK_NANOS && now - wakeUpNanos >= 0) {
+      wakeUpNanos = now + nanos;
+      call.ports().threads().timer().execute(wakeUp, nanos);
+    }
+    return nanos > 0;
   }
 
   private boolean isAnyDelayedAt(long cursor, long now) {

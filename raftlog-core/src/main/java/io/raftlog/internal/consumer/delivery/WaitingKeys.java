@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * slice skips the records of waiting keys. When a key is due, the cursor goes back, and a
  * <i>pass</i> delivers the records of all due keys in log order. {@link KeyTurns} moves the cursor.
  *
- * <p>Records are {@linkplain #select selected} when they are read. The slice must therefore select
- * its buffered records again whenever a key begins to wait, and discard them whenever a key joins
- * or leaves a pass.
+ * <p>Records are {@linkplain #select(List) selected} when they are read. The slice must therefore
+ * select its buffered records again whenever a key begins to wait, and discard them whenever a key
+ * joins or leaves a pass.
  */
 final class WaitingKeys {
   /** The result of {@link #firstDue} if no key is due. */
@@ -130,15 +130,9 @@ final class WaitingKeys {
     return selected;
   }
 
-  /** Repeats {@link #select} for the records of one key, which has just begun to wait. */
-  List<LogRecord> selectAgain(List<LogRecord> records, LogRecord parked) {
-    long hash = hashOf(parked);
-    return get(
-        () -> {
-          List<LogRecord> selected = new ArrayList<>(records);
-          selected.removeIf(record -> hashOf(record) == hash && !keys.select(record, ahead));
-          return selected;
-        });
+  /** Repeats the selection for a record whose key has just begun to wait. */
+  boolean select(LogRecord record) {
+    return get(() -> keys.select(record, ahead));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.raftlog.internal.consumer.delivery;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.ConsumeOptions;
@@ -36,7 +37,9 @@ class SharedReadsTest {
   private long endOffset = 1_000_000;
   private long bytesPerRead = BYTES_PER_READ;
   private long nowNanos;
+  private long tickNanos = Timings.TICK_NANOS;
   private int quietSlice = -1;
+  private final List<Long> timerDelays = new ArrayList<>();
 
   @SuppressWarnings("FutureReturnValueIgnored") // The fake log returns the future to its caller.
   private final ConsumeCall call =
@@ -47,6 +50,8 @@ class SharedReadsTest {
               none -> endOffset,
               "nowNanos",
               none -> nowNanos,
+              "execute",
+              all -> timerDelays.add((long) all[1]),
               "isRemote",
               none -> false,
               "read",
@@ -184,6 +189,17 @@ class SharedReadsTest {
   }
 
   @Test
+  void shouldNotLetASliceWithShortDelaysSetThePaceOfFastSlices() {
+    own(SLICES);
+    tickNanos = MILLISECONDS.toNanos(1);
+
+    work(2_000, index -> index == 0 ? 60 : 2);
+
+    assertThat(slices.get(1).cursor()).isGreaterThan(900 * RECORDS_PER_READ);
+    assertThat(timerDelays).isNotEmpty().allMatch(nanos -> nanos < MILLISECONDS.toNanos(10));
+  }
+
+  @Test
   void shouldLetAQuietSlicePassTheOthers() {
     quietSlice = 3;
     own(SLICES);
@@ -250,13 +266,13 @@ class SharedReadsTest {
 
   private void handleChunk(Slice slice) {
     if (slice.hasRecords()) {
-      slice.advancePast(slice.firstChunk().nextOffset() - 1);
+      slice.advancePast(slice.firstChunk().nextOffset - 1);
     }
     step();
   }
 
   private void tick() {
-    nowNanos += Timings.TICK_NANOS;
+    nowNanos += tickNanos;
     step();
   }
 
