@@ -1,6 +1,7 @@
 /** @file Shows the member's findings, which are the lines of `raftlog status`. */
 /** @import { Finding, Group, Overview } from "./types.js" */
 /** @import { PagedCard } from "./table.js" */
+import { inLocalTime } from "./format.js";
 import { deadLettersLink, href } from "./links.js";
 import { html } from "./lit-html.js";
 import { badge } from "./widgets.js";
@@ -55,7 +56,7 @@ function bySeverity({ findings }) {
  * @param {Finding} finding
  */
 function describe({ text: fullText, consoleText, log, group }) {
-  const text = consoleText ?? fullText;
+  const text = inLocalTime(consoleText ?? fullText);
   const parts = log && !group?.includes("`") ? text.split(/`(raftlog [^`]+)`/) : [text];
   return html`<span class="text">${parts.map((part, index) => (index % 2 ? html`<code>${part}</code>` : part))}</span>`;
 }

@@ -2,7 +2,7 @@
 /** @import { Consumer, Group, View } from "./types.js" */
 import { pauseOrResumeButton, skipButton, skipTrimmedButton } from "./changes.js";
 import { groupFindings, hasFinding } from "./findings.js";
-import { count, dateTimeInSeconds, duration } from "./format.js";
+import { count, dateTimeInSeconds, duration, inLocalTime } from "./format.js";
 import { lagBar, lagOf, lagPlot, lagText, maxLag, millisBehind } from "./lag.js";
 import { logLink, offsetLink, traceLink } from "./links.js";
 import { html } from "./lit-html.js";
@@ -99,7 +99,7 @@ function problemsCard(group, firstOffset) {
     "Reported by the consumers",
     table(affected, [
       ["Instance", (consumer) => consumer.node],
-      ["Problem", (consumer) => consumer.problem, "wide"],
+      ["Problem", (consumer) => inLocalTime(consumer.problem ?? ""), "wide"],
       ["Next attempt", nextAttempt, "nowrap"],
       ["Offset", blockingRecord, "nowrap"],
     ]),

@@ -3,7 +3,7 @@
 import { get, READ } from "./api.js";
 import { committedOffsets, onChange } from "./cluster.js";
 import { replayAndDiscardButtons } from "./dead-letter-changes.js";
-import { dateTime, dateTimeInSeconds, plural, sentence } from "./format.js";
+import { dateTime, inLocalTime, plural, sentence } from "./format.js";
 import { deadLettersLink, groupLink, href, logLink, offsetLink, traceLink } from "./links.js";
 import { html } from "./lit-html.js";
 import { Query } from "./query.js";
@@ -117,16 +117,6 @@ function coverage(log, key, { fromOffset, toOffset, startOffset, more, records }
   const trimmed = startOffset > 0n ? "Older records have been trimmed." : "";
   return html`<p>Found ${plural(records.length, "record")} in offsets ${fromOffset} to ${toOffset - 1n}.
     ${more ? older : trimmed}</p>`;
-}
-
-/**
- * Shows the time of a skip or of a next attempt in the browser's time zone. Members and consumers write it in UTC.
- * @param {string} detail
- */
-function inLocalTime(detail) {
-  return detail.replace(/(?<=(?:until|skipped at) )\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ/g, (utc) =>
-    Number.isNaN(Date.parse(utc)) ? utc : dateTimeInSeconds(Date.parse(utc)),
-  );
 }
 
 /** @param {string} log @param {TracedRecord} traced @param {() => unknown} refresh */
