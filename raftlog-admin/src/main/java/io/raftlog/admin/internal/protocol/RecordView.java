@@ -18,13 +18,16 @@ public record RecordView(
    * The response to a read; see {@link io.raftlog.ReadResult}.
    *
    * @param fromOffset the first offset that was searched for a key; null if no key was applied
+   * @param trimmedUntilMillis the timestamp of the newest trimmed record, if the read asked for an
+   *     earlier time; otherwise null
    */
   public record Page(
       List<RecordView> records,
       @Nullable Long fromOffset,
       long nextOffset,
       long startOffset,
-      long endOffset) {}
+      long endOffset,
+      @Nullable Long trimmedUntilMillis) {}
 
   /**
    * One step of a payload search, which covered {@code fromOffset} to the exclusive {@code
