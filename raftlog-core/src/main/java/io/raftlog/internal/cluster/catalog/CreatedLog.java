@@ -1,5 +1,6 @@
 package io.raftlog.internal.cluster.catalog;
 
+import io.raftlog.internal.format.entry.Member;
 import io.raftlog.internal.replica.port.ReplicaConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
@@ -20,11 +21,12 @@ public record CreatedLog(String name, long number, LogTemplate template) {
   }
 
   /**
-   * Whether the log came from a backup. Such a log has no initial voters, and is bootstrapped by a
-   * first election.
+   * Whether a member writes the log's first entry itself, as the log's initial voters do. Any other
+   * member takes the formation id from the leader, because a restore may have replaced the log. A
+   * log from a cluster's backup has no initial voters, and is bootstrapped by a first election.
    */
-  public boolean isRestored() {
-    return number < 0;
+  public boolean isFoundedBy(Member member) {
+    return number >= 0 && template.founders().contains(member);
   }
 
   /**
