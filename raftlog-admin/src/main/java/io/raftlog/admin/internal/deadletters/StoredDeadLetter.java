@@ -117,7 +117,7 @@ public record StoredDeadLetter(LogRecord content, LogRecord description, DeadLet
 
   /**
    * Whether this dead letter is a stray, which means that the source log has a different record, or
-   * none, at the dead letter's source offset. This happens when a log is deleted and created again.
+   * none, at the dead letter's source offset. This happens when a log is restored or created again.
    * Comparing formation ids would not work, because a restore from a backup also changes the id.
    */
   boolean isStray(RaftLog log, long logEnd, AdminCall request) throws IOException {
@@ -128,9 +128,18 @@ public record StoredDeadLetter(LogRecord content, LogRecord description, DeadLet
     try {
       return offset.get() >= logEnd
           || request.awaitRead(log.read(offset.get(), 1)).records().stream()
-              .noneMatch(record -> record.payload().equals(content.payload()));
+              .noneMatch(this::isCopyOf);
     } catch (OffsetTrimmedException | CorruptedLogException e) {
       return false;
     }
+  }
+
+  /** Ignores raftlog's own headers, some of which a dead letter drops or renames. */
+  private boolean isCopyOf(LogRecord record) {
+    return record.payload().equals(content.payload())
+        && Objects.equals(record.key(), content.key())
+        && record.headers().stream()
+            .filter(header -> !header.name().startsWith("raftlog"))
+            .allMatch(content.headers()::contains);
   }
 }
