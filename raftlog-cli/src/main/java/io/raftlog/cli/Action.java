@@ -2,6 +2,7 @@ package io.raftlog.cli;
 
 import java.io.IOException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -20,7 +21,12 @@ abstract class Action implements Callable<Integer> {
    * fails with a usage error that contains the same text, so that nothing is changed.
    */
   static void announce(boolean yes, Cluster cluster, String consequence, Terminal terminal) {
-    String text = cluster.name().map(name -> "in cluster " + name + ", ").orElse("") + consequence;
+    announce(yes, cluster.name(), consequence, terminal);
+  }
+
+  static void announce(
+      boolean yes, Optional<String> cluster, String consequence, Terminal terminal) {
+    String text = cluster.map(name -> "in cluster " + name + ", ").orElse("") + consequence;
     if (!yes) {
       throw new Failure(Exit.USAGE, text + ". Nothing was changed; add --yes to confirm");
     }

@@ -19,6 +19,7 @@ final class ImportCommand extends Action {
 
   @Override
   Exit run(Terminal terminal) throws IOException {
+    member.checkNames();
     LogBackup backup =
         LogBackup.importInto(RocksDbStorage.at(member.directory), member.cluster, member.id, file);
     StoredLogs.Summary.of(backup).print(terminal);

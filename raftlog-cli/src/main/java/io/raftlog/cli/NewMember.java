@@ -17,11 +17,20 @@ final class NewMember {
 
   @Option(
       names = "--cluster",
-      required = true,
       paramLabel = "NAME",
-      description = "The name of the new cluster.")
+      description = "The name of the new cluster. Required for a new member.")
   String cluster = "";
 
-  @Option(names = "--id", required = true, paramLabel = "ID", description = "The member's node id.")
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description = "The member's node id. Required for a new member.")
   String id = "";
+
+  /** An existing directory knows these names, so only a new member needs them. */
+  void checkNames() {
+    if (cluster.isEmpty() || id.isEmpty()) {
+      throw new Failure(Exit.USAGE, "a new member needs --cluster NAME and --id ID");
+    }
+  }
 }

@@ -1,7 +1,11 @@
 package io.raftlog.cli;
 
+import io.raftlog.admin.internal.protocol.RecordView;
+import io.raftlog.internal.backup.restore.FolderRecords;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,6 +34,12 @@ final class ReadCommand extends RecordsCommand {
       description = "The maximum number of records to print. Default: all.")
   long limit = Long.MAX_VALUE;
 
+  @Option(
+      names = "--backup",
+      paramLabel = "FOLDER",
+      description = "Read a backup folder instead of a cluster, including trimmed records.")
+  @Nullable Path backup;
+
   @Override
   Exit run(Terminal terminal) throws IOException, InterruptedException {
     if (from != null && since != null) {
@@ -42,6 +52,9 @@ final class ReadCommand extends RecordsCommand {
       throw new Failure(
           Exit.USAGE, "--since (%s) must be earlier than --until (%s)".formatted(since, until));
     }
+    if (backup != null) {
+      return readBackup(backup, terminal);
+    }
     long untilMillis = until == null ? Long.MAX_VALUE : until.toEpochMilli();
     Long sinceMillis = since == null ? null : Math.max(0, since.toEpochMilli());
     return print(
@@ -49,5 +62,25 @@ final class ReadCommand extends RecordsCommand {
         limit,
         untilMillis,
         terminal);
+  }
+
+  private Exit readBackup(Path folder, Terminal terminal) throws IOException {
+    if (follow || local || from != null) {
+      throw new Failure(Exit.USAGE, "--backup cannot be combined with --follow, --local or --from");
+    }
+    AtomicLong left = new AtomicLong(limit);
+    FolderRecords.read(
+        folder,
+        log,
+        since,
+        until,
+        record -> {
+          RecordView view = RecordView.of(record);
+          if (filter.matches(view) && left.getAndDecrement() > 0) {
+            format.print(view, terminal);
+          }
+          return left.get() > 0;
+        });
+    return Exit.OK;
   }
 }

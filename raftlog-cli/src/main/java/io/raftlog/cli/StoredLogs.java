@@ -4,6 +4,7 @@ import io.raftlog.LogBackup;
 import io.raftlog.internal.backup.BackupTarget;
 import io.raftlog.internal.backup.StoredLog;
 import io.raftlog.rocksdb.StoppedDirectory;
+import io.raftlog.spi.LogStorage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -101,12 +102,16 @@ final class StoredLogs implements Closeable {
   }
 
   StoredLog open(String log) {
+    return new StoredLog(log, storage(log), terminal::progress);
+  }
+
+  LogStorage storage(String log) {
     String stored = names.storageIds().get(log);
     if (stored == null) {
       throw new Failure(
           Exit.FAILED, "the directory has no log \"%s\"; its logs are %s".formatted(log, names()));
     }
-    return new StoredLog(log, directory.log(stored), terminal::progress);
+    return directory.log(stored);
   }
 
   /**

@@ -4,6 +4,8 @@ import io.raftlog.ClusterBackup;
 import io.raftlog.LogBackup;
 import io.raftlog.NodeStartException;
 import io.raftlog.internal.backup.ClusterArchive;
+import io.raftlog.internal.backup.restore.FolderCheck;
+import io.raftlog.internal.backup.restore.FolderPoints;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -16,17 +18,18 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(
-    name = "verify",
-    description = "Check a stopped node's directory, a backup or an export. Changes nothing.")
+@Command(name = "verify", description = "Check a stopped node's directory, a backup or an export.")
 final class VerifyCommand extends Action {
-  @Parameters(paramLabel = "PATH", description = "A data directory, a backup or an exported file.")
+  @Parameters(
+      paramLabel = "PATH",
+      description = "A data directory, a backup folder or file, or an export.")
   Path path = Path.of("");
 
   private final List<StoredLogs.Summary> intact = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
   private @Nullable String checksum;
+  private @Nullable List<FolderPoints.Period> periods;
 
   /**
    * The result of a verification. The checksum equals the one that {@code backup} or {@code export}
@@ -36,16 +39,19 @@ final class VerifyCommand extends Action {
       boolean intact,
       List<String> problems,
       List<StoredLogs.Summary> logs,
-      @Nullable String checksum) {}
+      @Nullable String checksum,
+      @Nullable List<FolderPoints.Period> periods) {}
 
   @Override
   Exit run(Terminal terminal) throws IOException {
-    if (Files.isDirectory(path)) {
-      verifyDirectory(terminal);
-    } else {
+    if (!Files.isDirectory(path)) {
       verifyFile(terminal);
+    } else if (FolderCheck.isBackupFolder(path)) {
+      verifyFolder(terminal);
+    } else {
+      verifyDirectory(terminal);
     }
-    terminal.data(new Report(problems.isEmpty(), problems, intact, checksum));
+    terminal.data(new Report(problems.isEmpty(), problems, intact, checksum, periods));
     if (!intact.isEmpty()) {
       StoredLogs.Summary.printTable(intact, terminal);
     }
@@ -76,6 +82,24 @@ final class VerifyCommand extends Action {
     } catch (IOException e) {
       problems.add(Failure.describe(e));
     }
+  }
+
+  private void verifyFolder(Terminal terminal) throws IOException {
+    FolderCheck check = FolderCheck.of(path, terminal::progress);
+    periods = check.periods();
+    problems.addAll(check.problems());
+    terminal.table(
+        "LOG FROM TO LAST-POINT",
+        periods.stream()
+            .map(
+                period ->
+                    List.of(
+                        period.log(),
+                        period.isEmpty() ? "-" : Values.time(period.fromMillis()),
+                        period.isEmpty() ? "-" : Values.time(period.toMillis()),
+                        period.lastPoint()))
+            .toList());
+    check.newest().omissions().forEach(omission -> terminal.note("LEFT OUT: " + omission));
   }
 
   private void verifyDirectory(Terminal terminal) throws IOException {

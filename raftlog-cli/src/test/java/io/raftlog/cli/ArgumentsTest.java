@@ -6,14 +6,46 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlog.admin.internal.protocol.Words;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 class ArgumentsTest {
   private final Shell shell = new Shell();
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void shouldNotCallAPipeCorrupted(@TempDir Path folder) throws Exception {
+    Path pipe = folder.resolve("pipe");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    String member = " --cluster test --id n1 --dir " + folder.resolve("data");
+
+    for (String command : List.of("verify", "restore" + member, "import" + member)) {
+      assertThat(shell.fails(Exit.FAILED, command, pipe)).contains("save its content to a file");
+    }
+  }
+
+  @Test
+  void shouldRejectARestoreWhoseOptionsDoNotFit(@TempDir Path folder) {
+    Map.of(
+            "--cluster test", "needs --cluster NAME and --id ID",
+            "--log orders", "--log needs --at",
+            "--undo-trims", "--undo-trims needs --log",
+            "--log orders --at 1h", "another time for each member",
+            "--log orders --at 14:01", "neither a restore point nor")
+        .forEach(
+            (options, problem) ->
+                assertThat(shell.fails(Exit.USAGE, "restore " + options, folder, "--dir", folder))
+                    .contains(problem));
+  }
 
   @Test
   void shouldPrintTheVersionAndHelpWithoutRunningACommand() {

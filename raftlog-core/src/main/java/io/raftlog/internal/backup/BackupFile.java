@@ -57,9 +57,10 @@ public final class BackupFile implements Closeable {
     channel.force(true);
     channel.close();
     Files.move(partial, file);
-    // Sync the directory to make the rename durable. Skip this on Windows, which cannot open a
-    // directory.
-    if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+    // Sync the directory to make the rename durable. Windows cannot open a directory, and
+    // neither can a user who may only write to it.
+    if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")
+        && Files.isReadable(directory)) {
       try (FileChannel names = FileChannel.open(directory)) {
         names.force(true);
       }

@@ -13,22 +13,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UTFDataFormatException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.Arrays;
 
 /** Reads the format of {@link BackupWriter}. Owned by one thread. */
-final class BackupReader {
-  /** An operation that reads all of a file's entries, and then its checksum. */
-  interface Pass {
-    LogBackup run(BackupReader reader) throws IOException;
-  }
-
+final class BackupReader implements ExportReader {
   private static final String REMEDY = "; copy the file again, or use another export";
 
-  final BackupScan scan;
+  private final BackupScan scan;
   private final MessageDigest digest = Sha256.newDigest();
   private final DataInputStream in;
 
@@ -53,8 +50,17 @@ final class BackupReader {
     scan = new BackupScan(activity, file, header);
   }
 
+  /** Opens a backup or an export. Rejects a pipe, because every command reads its file twice. */
+  static InputStream open(Path file) throws IOException {
+    if (Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
+      throw new FileSystemException(
+          file.toString(), null, "this is a pipe or a device; save its content to a file first");
+    }
+    return Files.newInputStream(file);
+  }
+
   static LogBackup read(String activity, Path file, Pass pass) throws IOException {
-    try (InputStream bytes = Files.newInputStream(file)) {
+    try (InputStream bytes = open(file)) {
       return read(activity, file.toString(), bytes, pass);
     }
   }
@@ -72,7 +78,13 @@ final class BackupReader {
     }
   }
 
-  LogEntry readEntry() throws IOException {
+  @Override
+  public BackupScan scan() {
+    return scan;
+  }
+
+  @Override
+  public LogEntry readEntry() throws IOException {
     LogEntry entry = LogEntry.parse(readBlock(in));
     scan.add(entry);
     return entry;
@@ -91,7 +103,8 @@ final class BackupReader {
   }
 
   /** Verifies the checksum, which follows the last entry, and returns the summary of the file. */
-  LogBackup finish() throws IOException {
+  @Override
+  public LogBackup finish() throws IOException {
     byte[] computed = digest.digest();
     byte[] stored = new byte[computed.length];
     in.readFully(stored);

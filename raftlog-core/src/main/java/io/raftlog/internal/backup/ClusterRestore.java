@@ -41,7 +41,7 @@ public final class ClusterRestore {
   private record Opened(LogStorage log, WriteWaiter waiter, StoredState stored) {}
 
   private final NodeStorage storage;
-  private final ClusterArchive archive;
+  private final ClusterSource source;
   private final CatalogState catalog;
   private final Map<String, Opened> opened = new HashMap<>();
 
@@ -52,12 +52,12 @@ public final class ClusterRestore {
    */
   private final long origin;
 
-  private ClusterRestore(NodeStorage storage, ClusterArchive archive) {
+  private ClusterRestore(NodeStorage storage, ClusterSource source) {
     this.storage = storage;
-    this.archive = archive;
-    this.origin = LogImport.origin(archive.manifest.checksum());
+    this.source = source;
+    this.origin = LogImport.origin(source.manifest().checksum());
     Map<String, LogTemplate> created = new LinkedHashMap<>();
-    archive.manifest.logs().stream()
+    source.manifest().logs().stream()
         .filter(Manifest.Log::created)
         .forEach(log -> created.put(log.name(), Objects.requireNonNull(log.options())));
     this.catalog = CatalogState.restored(created);
@@ -65,26 +65,26 @@ public final class ClusterRestore {
 
   /**
    * See {@link ClusterBackup#restore}. The caller must have opened the storage and verified the
-   * archive.
+   * source.
    */
-  public static void into(NodeStorage storage, ClusterArchive archive) throws IOException {
+  public static void into(NodeStorage storage, ClusterSource source) throws IOException {
     try {
-      new ClusterRestore(storage, archive).run();
+      new ClusterRestore(storage, source).run();
     } catch (StorageException e) {
       throw LogImport.failure(e);
     }
     LOG.warn(
         "offsets will be reused: records appended after the backup are missing, and new records will get their offsets. Before you start the service, lower every offset that is stored outside raftlog to the committed end of the restored log. checksum={}",
-        archive.manifest.checksum());
-    archive
-        .manifest
+        source.manifest().checksum());
+    source
+        .manifest()
         .omissions()
         .forEach(omission -> LOG.warn("the backup is incomplete: {}", omission));
   }
 
   private void run() throws IOException {
     Map<String, Manifest.Log> logs = new LinkedHashMap<>();
-    for (Manifest.Log log : archive.manifest.logs()) {
+    for (Manifest.Log log : source.manifest().logs()) {
       logs.put(catalog.log(log.name()).map(CreatedLog::storageId).orElse(log.name()), log);
     }
     Map<String, Manifest.Log> missing = missing(logs);
@@ -99,7 +99,7 @@ public final class ClusterRestore {
     stored.beginRestore();
     for (Map.Entry<String, Manifest.Log> log : missing.entrySet()) {
       Opened target = open(log.getKey());
-      archive.read(
+      source.read(
           "restore",
           log.getValue(),
           reader ->

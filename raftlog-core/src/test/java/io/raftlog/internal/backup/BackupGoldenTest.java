@@ -111,11 +111,11 @@ class BackupGoldenTest {
         "copy",
         file,
         reader -> {
-          writer.writeHeader(reader.scan.header);
-          while (reader.scan.hasNext()) {
+          writer.writeHeader(reader.scan().header);
+          while (reader.scan().hasNext()) {
             writer.writeBlock(reader.readEntry().bytes());
           }
-          return reader.scan.summary(writer.writeChecksum());
+          return reader.scan().summary(writer.writeChecksum());
         });
 
     assertThat(written.toByteArray()).isEqualTo(GOLDEN);

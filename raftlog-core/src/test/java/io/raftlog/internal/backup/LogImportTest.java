@@ -95,7 +95,7 @@ class LogImportTest {
         };
 
     try (MemoryStorage storage = StoppedReplica.open(target)) {
-      BackupReader.Pass pass =
+      ExportReader.Pass pass =
           reader ->
               new LogImport(reader, storage.openLog(LOG, failing), waiter).run(0, tables -> {});
       assertThatIOException()

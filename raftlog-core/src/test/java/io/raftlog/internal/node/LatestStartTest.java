@@ -130,7 +130,7 @@ class LatestStartTest {
     return client;
   }
 
-  private static NodeRuntime withClock(NodeRuntime runtime, LongSupplier clock) {
+  static NodeRuntime withClock(NodeRuntime runtime, LongSupplier clock) {
     return (NodeRuntime)
         Proxy.newProxyInstance(
             NodeRuntime.class.getClassLoader(),

@@ -11,6 +11,7 @@ import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.StorageException;
 import io.raftlog.spi.StorageWrite;
+import io.raftlog.spi.StoredState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -21,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores a node's copy of the {@link Catalog} (the cluster's logs and members), so that a starting
  * node knows its logs and peers before any replica runs. The copy is stored as the checkpoint of a
- * log without entries: a u32 CRC32C of the remaining bytes, followed by the {@link Copy}. Only one
- * thread at a time may use this class.
+ * log without entries: a u32 CRC32C of the remaining bytes, followed by the {@link Copy}. That
+ * log's hard state is the name of a log that is being replaced, or empty. Only one thread at a time
+ * may use this class.
  */
 public final class StoredCatalog {
   public static final String STORAGE_ID = ReplicaConfig.RESERVED_PREFIX + "node";
@@ -39,6 +41,7 @@ public final class StoredCatalog {
   private final WriteWaiter waiter = new WriteWaiter("restart the node");
   private @Nullable LogStorage log;
   private @Nullable ByteBuffer found;
+  private String replacedLog = "";
   private long writeId;
 
   /** Creates the accessor for a storage that is already open. */
@@ -53,8 +56,20 @@ public final class StoredCatalog {
    * @throws NodeStartException when the copy cannot be read or trusted
    */
   public Optional<Copy> read() {
+    return readToReplace("");
+  }
+
+  /** Like {@link #read}, but allows an interrupted replacement of the given log. */
+  public Optional<Copy> readToReplace(String logId) {
     try {
       openIfStored();
+      if (!replacedLog.isEmpty() && !replacedLog.equals(logId)) {
+        throw new NodeStartException(
+            NodeStartException.Reason.OTHER,
+            "log %s: its restore was interrupted; run `raftlog restore --log %s` again"
+                .formatted(replacedLog, replacedLog),
+            null);
+      }
       return Optional.ofNullable(found).map(StoredCatalog::decode);
     } catch (MalformedEntryException | StorageException e) {
       throw Recovery.startFailure(STORAGE_ID, e);
@@ -82,7 +97,11 @@ public final class StoredCatalog {
   private LogStorage open() {
     if (log == null) {
       log = storage.openLog(STORAGE_ID, waiter);
-      found = log.storedState().checkpoint();
+      StoredState stored = log.storedState();
+      found = stored.checkpoint();
+      if (stored.hardState() != null) {
+        replacedLog = StandardCharsets.US_ASCII.decode(stored.hardState().duplicate()).toString();
+      }
     }
     return log;
   }
@@ -133,6 +152,16 @@ public final class StoredCatalog {
   /** Keeps a node from starting on this storage until the next {@link #write}. Blocks. */
   public void beginRestore() throws IOException {
     write(restoring());
+  }
+
+  /**
+   * Keeps a node from starting while one of its logs is being replaced, until this method is called
+   * with null. Blocks.
+   */
+  public void markReplacement(@Nullable String logId) throws IOException {
+    ByteBuffer name = StandardCharsets.US_ASCII.encode(logId == null ? "" : logId);
+    open().write(new StorageWrite(++writeId, name, 0, List.of(), null, 0));
+    waiter.awaitDurable(writeId);
   }
 
   private static ByteBuffer restoring() {

@@ -64,4 +64,10 @@ public record EntryHeader(
     return new EntryHeader(
         kind, bytes, recordCount, index, term, firstOffset, timestamp, logTimeNanos);
   }
+
+  /** Returns the header of an entry without records that takes this entry's place in the log. */
+  public EntryHeader withBody(EntryKind newKind, int newLength) {
+    return new EntryHeader(
+        newKind, newLength, 0, index, term, firstOffset, timestamp, logTimeNanos);
+  }
 }
