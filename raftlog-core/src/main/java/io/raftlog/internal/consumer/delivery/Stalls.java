@@ -100,12 +100,15 @@ public final class Stalls {
         && nowNanos - state.delivery().queuedNanos >= Timings.SLOW_NANOS) {
       return "no handler thread has been free for 10 s; a thread dump shows which subscribers occupy them";
     }
-    return isSlow(slice.state(), nowNanos) || isSlow(slice.claim.commitInFlight, nowNanos)
+    // An acknowledged commit does not wake an idle consumer, so it can stay set for a long time.
+    Slice.Writing commit = slice.claim.commitInFlight;
+    boolean isCommitSlow = commit != null && !commit.then().isDone() && isSlow(commit, nowNanos);
+    return isSlow(slice.state(), nowNanos) || isCommitSlow
         ? "a claim, commit or dead letter has not been acknowledged for 10 s; check this instance's network, disk and callback executor, and its JVM for a long pause"
         : null;
   }
 
-  private static boolean isSlow(Slice.@Nullable State state, long nowNanos) {
+  private static boolean isSlow(Slice.State state, long nowNanos) {
     return state instanceof Slice.Writing write
         && nowNanos - write.sinceNanos() >= Timings.SLOW_NANOS;
   }
