@@ -22,7 +22,7 @@ public final class ConsumerMutants {
                   "a consumer commits what it has only read",
                   "records that wait for a thread are lost",
                   "consumer/delivery/Slice.java",
-                  "next == null ? cursor : next.records().get(0).offset();",
+                  "next == null ? cursor : next.get(0).offset();",
                   "cursor;"),
               Mutant.of(
                   "a consumer continues after a failed batch",
@@ -34,8 +34,8 @@ public final class ConsumerMutants {
                   "a batch that spans reads commits all of its last read",
                   "the rest of that read is lost",
                   "consumer/delivery/Slice.java",
-                  "return rest < chunk.records.size()",
-                  "return rest == count && rest < chunk.records.size()"),
+                  "return rest < chunk.size()",
+                  "return rest == count && rest < chunk.size()"),
               Mutant.of(
                   "a slice takes records past a gap",
                   "a slice that has fallen behind loses records",
