@@ -124,9 +124,12 @@ public record LogRecord(
    * @return the header; empty when the record has none with that name
    */
   public Optional<Header> header(String name) {
-    return headers.stream()
-        .filter(header -> name.equals(header.name()))
-        .reduce((earlier, later) -> later);
+    for (int i = headers.size() - 1; i >= 0; i--) {
+      if (name.equals(headers.get(i).name())) {
+        return Optional.of(headers.get(i));
+      }
+    }
+    return Optional.empty();
   }
 
   private static byte[] copy(ByteBuffer buffer) {

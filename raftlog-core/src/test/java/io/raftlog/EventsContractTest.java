@@ -78,6 +78,32 @@ class EventsContractTest {
   }
 
   @Test
+  void shouldDecideEachRequestOfABatchOnItsOwn() {
+    long stored = get(events("n1").appendRequest("stored", event("a", "stored")));
+    CompletableFuture<Void> group = new CompletableFuture<>();
+    ((NodeLog) cluster.instance("n1").log(TestCluster.LOG)).gate().holdUntil(group);
+
+    List<CompletableFuture<Long>> fresh =
+        IntStream.range(0, 200)
+            .mapToObj(i -> events("n1").appendRequest("r" + i, event("a", "text" + i)))
+            .toList();
+    CompletableFuture<Long> retry = events("n1").appendRequest("stored", event("a", "stored"));
+    CompletableFuture<Long> reuse = events("n1").appendRequest("stored", event("a", "other"));
+    CompletableFuture<Long> twin = events("n1").appendRequest("r199", event("a", "text199"));
+    group.complete(null);
+
+    assertThat(get(retry)).isEqualTo(stored);
+    assertThat(thrownBy(reuse)).isInstanceOf(SequenceReusedException.class);
+    assertThat(get(twin)).isEqualTo(get(fresh.get(199)));
+    List<Long> offsets = fresh.stream().map(offset -> get(offset)).toList();
+    List<String> history = history("n2", "a", 0);
+    assertThat(history).hasSize(201);
+    for (int i = 0; i < offsets.size(); i++) {
+      assertThat(history.get(offsets.get(i).intValue())).isEqualTo("text" + i);
+    }
+  }
+
+  @Test
   void shouldAppendOnlyAtTheCurrentVersionAndReadItOnAnyMember() {
     assertThat(get(events("n1").read("a", 0, record -> {}))).isZero();
     assertThat(get(events("n1").last("a"))).isEmpty();

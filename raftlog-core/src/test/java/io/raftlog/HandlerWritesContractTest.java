@@ -14,12 +14,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -96,23 +93,41 @@ class HandlerWritesContractTest {
   }
 
   @Test
-  void shouldCallAKeysNextRecordOnlyAfterItsEarlierRequestIsStored() {
-    Queue<Long> early = new ConcurrentLinkedQueue<>();
-    List<CompletableFuture<Long>> requests = new ArrayList<>();
-    pipeline.order(30, offset -> "one key");
+  void shouldKeepTheRequestsOfOneSliceInFlightAndInOrder() {
+    get(app.events(INVOICES).appendRequest("ready", Message.ofText("ready")));
+    pipeline.order(100, offset -> "one key");
+    pipeline.disk(INVOICES).hang();
 
     pipeline.consume(
-        STRICT.withSlices(2),
+        STRICT,
         order -> {
-          if (pipeline.texts(INVOICES).size() < requests.size()) {
-            early.add(order.offset());
-          }
-          requests.add(request(INVOICES, order));
+          var unused = request(INVOICES, order);
+          calls.incrementAndGet();
+        });
+
+    soon(() -> calls.get() == 100);
+    assertThat(pipeline.committed()).isZero();
+    pipeline.disk(INVOICES).resume();
+    pipeline.awaitCommitted();
+    assertThat(pipeline.texts(INVOICES).subList(1, 101)).isEqualTo(numbers(100));
+    assertThat(calls).hasValue(100);
+  }
+
+  @Test
+  void shouldSendTheRequestsBehindAReusedIdOnlyOnceTheHandlerHasRecovered() {
+    get(app.events(INVOICES).appendRequest("7", Message.ofText("other").withTextKey("key")));
+    pipeline.order(20, offset -> "key");
+
+    pipeline.consume(
+        STRICT,
+        order -> {
+          var unused = request(INVOICES, order).exceptionally(reused -> -1L);
         });
 
     pipeline.awaitCommitted();
-    assertThat(early).isEmpty();
-    assertThat(pipeline.texts(INVOICES)).isEqualTo(numbers(30));
+    assertThat(pipeline.texts(INVOICES).subList(1, 20))
+        .isEqualTo(numbers(20).stream().filter(text -> !text.equals("7")).toList());
+    assertThat(pipeline.texts(FAILED)).isEmpty();
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.raftlog.internal.node;
 
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
+import io.raftlog.internal.events.RequestQueue;
 import io.raftlog.internal.port.LogPort;
 import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.subscription.DeliveryThreads;
@@ -34,6 +35,11 @@ public interface InstanceRuntime {
 
   /** Returns a random number above 0, which identifies a consumer, a claim or a seek. */
   long nonce();
+
+  /** See {@link RequestQueue#MAX_CALLS}. The simulator lowers it, so that batches form. */
+  default int maxRequestCalls() {
+    return RequestQueue.MAX_CALLS;
+  }
 
   /** The executor that completes the application's futures. */
   Callbacks callbacks();

@@ -9,6 +9,7 @@ import io.raftlog.StateOptions;
 import io.raftlog.TypedStateMachine;
 import io.raftlog.internal.deadletters.BacklogScanner;
 import io.raftlog.internal.events.MemberEvents;
+import io.raftlog.internal.events.RequestQueue;
 import io.raftlog.internal.handles.NodeLog;
 import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.machine.MachineLog;
@@ -31,6 +32,7 @@ public final class LocalLog {
   final ErasableLog storage;
   final BacklogScanner backlog;
   final MemberEvents events;
+  final RequestQueue requests;
   final IgnoredOptions ignoredOptions;
   private final NodeRuntime runtime;
   private final AtomicReference<@Nullable MachineThreads> machine = new AtomicReference<>();
@@ -59,6 +61,7 @@ public final class LocalLog {
     this.options = options;
     this.storage = storage;
     this.events = events;
+    this.requests = new RequestQueue(events, api, runtime.timer(), runtime.maxRequestCalls());
     this.ignoredOptions = ignoredOptions;
     this.runtime = runtime;
     this.backlog = backlog;

@@ -7,7 +7,6 @@ import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.Message;
 import io.raftlog.NoLeaderException;
 import io.raftlog.internal.support.Futures;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class EventCallTest {
@@ -24,8 +23,7 @@ class EventCallTest {
   @Test
   void shouldStillTimeOutIfMemoryRanOutWhileItFailed() {
     EventCall<Void> call =
-        new EventCall<>(
-            0, ConditionalAppend.ofRequest("id", "", Message.ofText("tea"), OptionalLong.empty()));
+        new EventCall<>(0, ConditionalAppend.ofRequest("id", "", Message.ofText("tea")));
     assertThat(call.tryBeginAttempt()).isTrue();
     assertThatThrownBy(() -> call.fail(new Indescribable())).isInstanceOf(OutOfMemoryError.class);
 

@@ -46,6 +46,9 @@ final class HandlerWrites extends HandlerScope {
     int recoveries;
     @Nullable Throwable failure;
 
+    /** Null unless a queue of requests waits for this write. */
+    @Nullable CompletableFuture<Boolean> settled;
+
     Tracked(long number, String logId, @Nullable WriteOrder order) {
       this.number = number;
       this.logId = logId;
@@ -55,6 +58,18 @@ final class HandlerWrites extends HandlerScope {
 
     boolean is(WriteOrder.Kind kind) {
       return order != null && order.kind() == kind;
+    }
+
+    @Override
+    public HandlerScope scope() {
+      return HandlerWrites.this;
+    }
+
+    @Override
+    public CompletableFuture<?> settled() {
+      CompletableFuture<Boolean> future = new CompletableFuture<>();
+      update(this, () -> settled = future);
+      return future;
     }
 
     @Override
@@ -230,7 +245,8 @@ final class HandlerWrites extends HandlerScope {
       WriteOrder actual = order == null ? null : results.orderOf(order);
       write = new Tracked(count, logId, actual);
       count = write.number + 1;
-      earlier = actual == null ? null : results.add(write.number, logId, actual);
+      boolean isRequest = order != null && order.kind() == WriteOrder.Kind.REQUEST;
+      earlier = actual == null ? null : results.add(write.number, logId, actual, isRequest);
       file(write);
     } finally {
       lock.unlock();
@@ -282,14 +298,19 @@ final class HandlerWrites extends HandlerScope {
 
   private void update(Tracked write, Runnable change) {
     Waiter waiting;
+    CompletableFuture<Boolean> settled;
     boolean hasBecomeIdle;
     lock.lock();
     try {
       change.run();
       hasBecomeIdle = file(write);
+      settled = write.settled == null || pending.containsKey(write.number) ? null : write.settled;
       waiting = waiter != null && waiter.isOver.getAsBoolean() ? waiter : null;
     } finally {
       lock.unlock();
+    }
+    if (settled != null) {
+      settled.complete(true);
     }
     if (waiting != null) {
       waiting.ended.complete(true);

@@ -21,11 +21,12 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A record waits for the writes of the earlier records with its key. In a group with one
  *       slice, all records count as one key.
- *   <li>It need not wait for writes that a producer keeps in order. If it then writes to the same
- *       log in another way, that write waits instead.
+ *   <li>It need not wait for writes that a producer or the queue of requests keeps in order. If it
+ *       then writes to the same log in another way, that write waits instead.
  *   <li>Within one call, a write waits for the previous write to the same log and key. If the
  *       call's batch repeats a key, all writes with other keys than the batch's count as one key,
- *       because any two of them may be results of that key.
+ *       because any two of them may be results of that key. A request need not wait if the log has
+ *       received only requests.
  * </ol>
  */
 final class ResultOrder {
@@ -46,6 +47,9 @@ final class ResultOrder {
   private static final int MIN_LANES_TO_PRUNE = 1_024;
 
   private static final Object ALL_KEYS = new Object();
+
+  /** The order that all requests to a log share while they are in flight. */
+  private static final WriteOrder ALL_REQUESTS = WriteOrder.ofRequest(null);
 
   private final boolean hasTotalOrder;
   private final Pending pending;
@@ -130,14 +134,14 @@ final class ResultOrder {
 
   /** Returns the order that applies to a write of the current records. */
   WriteOrder orderOf(WriteOrder order) {
-    if (order.kind() != WriteOrder.Kind.KEY) {
+    if (order.kind() != WriteOrder.Kind.KEY && order.kind() != WriteOrder.Kind.REQUEST) {
       return order;
     }
     Object key = order.name() instanceof String text ? UTF_8.encode(text) : order.name();
     if (records.size() > 1 && !batchKeys().contains(key) && repeatsKey) {
       return WriteOrder.UNKNOWN_KEY;
     }
-    return key == null ? WriteOrder.NONE : order;
+    return key == null ? WriteOrder.NONE : WriteOrder.ofKey(order.name());
   }
 
   private Set<Object> batchKeys() {
@@ -150,10 +154,12 @@ final class ResultOrder {
   }
 
   /** Adds a write of the current records. Returns the writes that it must wait for, or null. */
-  @Nullable Range add(long number, String logId, WriteOrder order) {
-    holdsNextRecord |= !order.isKeptInFlight();
-    WriteOrder before = sharedOrders.putIfAbsent(logId, order);
-    boolean changesOrder = before != null && !(before.equals(order) && order.isKeptInFlight());
+  @Nullable Range add(long number, String logId, WriteOrder order, boolean isRequest) {
+    WriteOrder inFlight = isRequest ? ALL_REQUESTS : order;
+    holdsNextRecord |= !inFlight.isKeptInFlight();
+    WriteOrder before = sharedOrders.putIfAbsent(logId, inFlight);
+    boolean changesOrder =
+        before != null && !(before.equals(inFlight) && inFlight.isKeptInFlight());
     if (changesOrder) {
       sharedOrders.put(logId, WriteOrder.NONE);
     }
@@ -165,7 +171,7 @@ final class ResultOrder {
       }
       previous = latest.put(new Lane(logId, order), number);
     }
-    if (previous != null) {
+    if (previous != null && (changesOrder || !isRequest)) {
       // The previous write has already waited for the earlier records.
       return new Range(previous, previous + 1);
     }

@@ -1,5 +1,6 @@
 package io.raftlog.internal.shared.writes;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,11 @@ public abstract class HandlerScope {
 
   /** What a handler's call learns about one of its writes. Any thread may call these methods. */
   public interface Entry {
+    HandlerScope scope();
+
+    /** Completes when the write has an outcome, and no callback may still recover from it. */
+    CompletableFuture<?> settled();
+
     /** Returns the failure of an earlier write that this write must not overtake, or null. */
     @Nullable Throwable earlierFailure();
 

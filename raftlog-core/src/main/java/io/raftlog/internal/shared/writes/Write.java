@@ -105,6 +105,16 @@ public final class Write<T extends @Nullable Object> {
     return future;
   }
 
+  /** Identifies the handler's writes to which this write belongs; null outside a handler. */
+  public @Nullable Object sequence() {
+    return entry == null ? null : entry.scope();
+  }
+
+  /** Completes when the {@link #obstacle} of later writes accounts for this write's outcome. */
+  public CompletableFuture<?> settled() {
+    return entry == null ? CompletableFuture.completedFuture(true) : entry.settled();
+  }
+
   /** Returns the future for the application. */
   public CompletableFuture<T> future() {
     return future;

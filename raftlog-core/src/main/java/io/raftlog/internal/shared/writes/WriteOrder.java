@@ -26,6 +26,8 @@ public record WriteOrder(Kind kind, @Nullable Object name) {
     /** Concurrent writes are stored in any order, so each must wait for the previous write. */
     KEY,
 
+    /** Like {@link #KEY}, but the log's queue keeps a handler's requests in order. */
+    REQUEST,
     /** There is no order to keep. */
     NONE
   }
@@ -43,8 +45,12 @@ public record WriteOrder(Kind kind, @Nullable Object name) {
     return new WriteOrder(Kind.KEY, key);
   }
 
+  public static WriteOrder ofRequest(@Nullable Object key) {
+    return new WriteOrder(Kind.REQUEST, key);
+  }
+
   /** Whether writes with this order stay in order although several are in flight. */
   public boolean isKeptInFlight() {
-    return kind == Kind.PRODUCER || kind == Kind.SEQUENCES;
+    return kind == Kind.PRODUCER || kind == Kind.SEQUENCES || kind == Kind.REQUEST;
   }
 }

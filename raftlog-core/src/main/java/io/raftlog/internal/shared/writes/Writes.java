@@ -5,6 +5,7 @@ import io.raftlog.Failure;
 import io.raftlog.RaftLog;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,12 +53,13 @@ public record Writes(String logId, WriteAccount account, Capacity capacity) {
    * Like {@link #start(WriteOrder, Supplier)}, for a call that the application withdraws by
    * completing or cancelling the future. Cancelling also counts as a check.
    *
-   * @param call receives a future that completes when the application's future does
+   * @param call receives the write, and a future that completes when the application's future does
    */
   public <T> CompletableFuture<T> startWithdrawable(
-      WriteOrder order, Function<CompletableFuture<?>, CompletableFuture<T>> call) {
+      WriteOrder order, BiFunction<Write<T>, CompletableFuture<?>, CompletableFuture<T>> call) {
     CompletableFuture<Boolean> caller = new CompletableFuture<>();
-    CompletableFuture<T> result = start(order, () -> call.apply(caller));
+    CompletableFuture<T> result =
+        start(order, HandlerScope.current() != null, write -> call.apply(write, caller));
     CheckedFuture.observe(
         result,
         thrown -> {

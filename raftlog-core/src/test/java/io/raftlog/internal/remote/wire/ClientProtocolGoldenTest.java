@@ -9,6 +9,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.events.ConditionalAppend;
+import io.raftlog.internal.events.RequestBatch;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.remote.proto.Hello;
@@ -71,11 +72,11 @@ class ClientProtocolGoldenTest {
 
   @Test
   void shouldKeepTheBytesOfAKeyRequest() {
-    ConditionalAppend append =
-        ConditionalAppend.ofRequest("id", "", Message.ofText("one"), OptionalLong.empty());
+    ConditionalAppend append = ConditionalAppend.ofRequest("id", "", Message.ofText("one"));
     Request request =
         Request.newBuilder()
-            .setKeyRequest(KeyMessages.encodeRequest(append).toBuilder().setSinceOffset(300))
+            .setKeyRequest(
+                KeyMessages.encode(new RequestBatch(List.of(append), OptionalLong.of(300))))
             .build();
 
     assertThat(HexFormat.of().formatHex(request.toByteArray()))

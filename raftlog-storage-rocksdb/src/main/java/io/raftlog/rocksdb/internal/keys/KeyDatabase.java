@@ -128,11 +128,17 @@ final class KeyDatabase implements KeyIndex {
 
   @Override
   public void add(List<Row> rows, long endOffset, long endChecksum) {
+    // Sorted rows share most of their path through the write buffer's skip list.
+    List<byte[]> keys =
+        rows.stream()
+            .map(row -> key(row.label(), row.offset()))
+            .sorted(Arrays::compareUnsigned)
+            .toList();
     call(
         () -> {
           try (WriteBatch batch = new WriteBatch()) {
-            for (Row row : rows) {
-              batch.put(key(row.label(), row.offset()), EMPTY);
+            for (byte[] key : keys) {
+              batch.put(key, EMPTY);
             }
             write(batch, state.endingAt(endOffset, endChecksum));
           }

@@ -8,6 +8,7 @@ public final class EventMutants {
   private static final String KEYS = "replica/append/RecentKeys.java";
   private static final String BATCH = "replica/append/AdmissionBatch.java";
   private static final String LOOP = "events/AppendLoop.java";
+  private static final String REQUESTS = "events/RequestLoop.java";
   private static final String BUILDER = "events/IndexBuilder.java";
   private static final String LOST_UPDATE = "an event is appended to a key that has changed";
 
@@ -55,8 +56,8 @@ public final class EventMutants {
                   "a member sends a later offset than it has checked",
                   LOST_UPDATE,
                   LOOP,
-                  "attempt(range.endOffset());",
-                  "attempt(log.endOffset());"),
+                  "range.endOffset(), append.records(),",
+                  "attempts.log().endOffset(), append.records(),"),
               Mutant.of(
                   "a member looks for an id only after it has sent the events",
                   "a retry conflicts with its own events",
@@ -91,21 +92,33 @@ public final class EventMutants {
               Mutant.of(
                   "a member repeats a request whose attempt may be trimmed",
                   "one call stores its record twice",
-                  LOOP,
-                  "call.wasSent() || append.sinceOffset().isPresent()",
-                  "append.sinceOffset().isPresent()"),
+                  REQUESTS,
+                  "call.wasSent() || batch.sinceOffset().isPresent()",
+                  "batch.sinceOffset().isPresent()"),
               Mutant.of(
                   "a client resends a request with a newer offset",
                   "a lost reply and a trim store a record twice",
-                  "remote/client/RemoteRequest.java",
+                  "remote/client/RemoteRequests.java",
                   "if (!call.mayBeInLog) {",
                   "if (true) {"),
               Mutant.of(
                   "a member sends a request before it looks for the id",
                   "a retry is stored again",
-                  LOOP,
-                  "if (offset == KeyView.NONE) {",
-                  "if (offset == KeyView.NONE || !call.wasSent()) {"),
+                  REQUESTS,
+                  "if (found[i] != KeyView.NONE) {",
+                  "if (found[i] != KeyView.NONE && call.wasSent()) {"),
+              Mutant.of(
+                  "a batch may repeat a request",
+                  "the leader stores both copies",
+                  "events/MemberEvents.java",
+                  "RequestLoop.checkDistinct(batch);",
+                  ""),
+              Mutant.of(
+                  "a reused id fails its whole batch",
+                  "a correct request is rejected",
+                  "events/RequestQueue.java",
+                  "if (all.size() > 1",
+                  "if (all.size() < 0"),
               // The index
               Mutant.of(
                   "replayed copies count as events",

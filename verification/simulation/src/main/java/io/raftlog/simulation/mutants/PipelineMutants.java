@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 /** Bugs in the tracking of a handler's writes. */
 public final class PipelineMutants {
   private static final String WRITES = "consumer/delivery/HandlerWrites.java";
-  private static final String ORDER = "consumer/delivery/ResultOrder.java";
+  private static final String QUEUE = "events/RequestQueue.java";
 
   public static final List<Mutant> ALL =
       Stream.of(
@@ -29,17 +29,17 @@ public final class PipelineMutants {
                   "thrown == null ? failureOf(this) : null",
                   "failureOf(this)"),
               Mutant.of(
-                  "a record does not wait for the writes of its key",
+                  "a handler has several batches of requests in flight",
                   "a key's results are stored out of order",
-                  ORDER,
-                  "if (hold != null && pending.test(0, hold.end)) {",
-                  "if (false) {"),
+                  QUEUE,
+                  "name == null ? maxCalls : 1",
+                  "maxCalls"),
               Mutant.of(
-                  "a batch's write does not wait for the previous write of its key",
-                  "a key's results are stored out of order",
-                  ORDER,
-                  "return new Range(previous, previous + 1);",
-                  "return null;"),
+                  "a queued request ignores the failure of an earlier write",
+                  "the retried result is stored behind a later result",
+                  QUEUE,
+                  "pending.write.obstacle();",
+                  "null;"),
               Mutant.of(
                   "a write is sent although the previous write of its key has failed",
                   "the retried result is stored behind a later result",

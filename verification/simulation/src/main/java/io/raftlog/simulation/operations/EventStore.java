@@ -55,6 +55,7 @@ public final class EventStore {
     this.keys = IntStream.range(0, (int) random.logUniform(2, 24)).mapToObj(i -> "k" + i).toList();
     this.trims = random.chance(0.4);
     site.indexedLogs.add(LOG);
+    site.maxRequestCalls = 2;
     site.clientRights = token -> ClientRights.of("service").allowAll("*");
     if (keys.size() > 4 && random.chance(0.6)) {
       site.recentKeys = 4;
@@ -112,7 +113,7 @@ public final class EventStore {
     RequestHistory requests = new RequestHistory(world, keys);
     site.isHealed = false;
     world.queue.after(faultNanos, () -> site.isHealed = true);
-    repeat(history, 20 * Site.MILLI, () -> requests.sendAny(random.pick(instances(history))));
+    repeat(history, 20 * Site.MILLI, () -> requests.sendSome(random.pick(instances(history))));
     repeat(history, 100 * Site.MILLI, () -> appendWithoutCondition(history));
     repeat(history, 200 * Site.MILLI, () -> copyAndTrim(random.pick(members(history)), history));
     repeat(history, 700 * Site.MILLI, () -> disturb(history));

@@ -172,13 +172,8 @@ final class Pipeline {
   /** Compares a new write with the process's writes in flight, and follows it to its outcome. */
   private void watch(Stage stage, LogRecord record, String result, CompletableFuture<?> write) {
     stage.process.trace("writes", result);
-    String key = orderKeyOf(record);
     for (LogRecord other : stage.inFlight.values()) {
       hasOverlapped |= sliceOf(other) == sliceOf(record);
-      // Concurrent requests rarely change places, so the log alone would seldom show this fault.
-      if (call == Call.REQUEST && key != null && key.equals(orderKeyOf(other))) {
-        report("RequestsOfAKeyTakeTurns", result + " does not wait for offset " + other.offset());
-      }
     }
     if (stage.inFlight.put(result, record) != null) {
       report("PendingWritesAreNotRepeated", result + " is still in flight");

@@ -119,6 +119,11 @@ class ProcessRuntime implements InstanceRuntime {
   }
 
   @Override
+  public int maxRequestCalls() {
+    return site.maxRequestCalls;
+  }
+
+  @Override
   public Callbacks callbacks() {
     return callbacks;
   }

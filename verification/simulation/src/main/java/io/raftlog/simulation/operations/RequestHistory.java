@@ -49,8 +49,15 @@ final class RequestHistory {
     this.keys = keys;
   }
 
+  /** Sends one request, or a burst that forms a batch and may repeat its own requests. */
+  void sendSome(Instance instance) {
+    for (long left = random.chance(0.85) ? 1 : random.between(4, 10); left > 0; left--) {
+      sendAny(instance);
+    }
+  }
+
   /** Sends a new request, or retries a recent request, sometimes with another body. */
-  void sendAny(Instance instance) {
+  private void sendAny(Instance instance) {
     if (calls.isEmpty() || random.chance(0.6)) {
       var unused = sendNew(instance);
     } else {

@@ -4,6 +4,7 @@ import io.raftlog.ClientRights;
 import io.raftlog.LogOptions;
 import io.raftlog.NodeId;
 import io.raftlog.Retention;
+import io.raftlog.internal.events.RequestQueue;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.port.ReplicaConfig;
 import io.raftlog.memory.MemoryNetwork;
@@ -71,6 +72,9 @@ final class Site {
 
   /** How many keys a leader remembers for conditional appends. */
   int recentKeys = ReplicaConfig.RECENT_KEYS;
+
+  /** How many calls with requests an instance has in flight before it forms batches. */
+  int maxRequestCalls = RequestQueue.MAX_CALLS;
 
   /** The members' {@code closeWaitsForMajority} limit. */
   Duration majorityWait = Duration.ZERO;
