@@ -68,6 +68,8 @@ record LogRestore(String log, NewMember member, Terminal terminal) {
         undoTrims
             ? "First correct any retention in the builder that would trim these records again."
             : NewMember.OFFSET_WARNING);
+    terminal.text(
+        "The log gets a new formation id: restart the consumers of clients, and move the offsets of raftlog-jdbc's consumers and outboxes, which wait until then.");
   }
 
   private void print(StoredLogs.Summary contents, @Nullable RestoreTime time, List<Group> groups) {

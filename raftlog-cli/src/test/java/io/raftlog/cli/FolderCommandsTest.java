@@ -132,6 +132,24 @@ class FolderCommandsTest {
   }
 
   @Test
+  void shouldReplayAgainWhatARestoreHasDropped() throws IOException {
+    request("first", "bad");
+    consumeAll();
+    backUp();
+    Instant before = moment();
+    shell.ok("subscriptions replay orders mails failed --yes");
+    backUp();
+    cluster.close();
+    shell.ok("restore --log orders --yes", folder, "--at", before, "--dir", data);
+    start();
+
+    shell.ok("subscriptions rewind failed replay/orders/mails 0 --yes");
+    shell.ok("subscriptions replay orders mails failed --yes");
+
+    assertThat(shell.ok("read orders --raw")).isEqualTo("bad\nbad\n");
+  }
+
+  @Test
   void shouldReadTrimmedRecordsOnlyFromTheFolder() throws IOException {
     Instant since = moment();
     request("first", "trimmed");

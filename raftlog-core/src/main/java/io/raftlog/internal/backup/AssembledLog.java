@@ -97,6 +97,9 @@ public final class AssembledLog {
   /** Every trim entry after this index is replaced by {@link #trim}. */
   private final long cutIndex;
 
+  /** Computed only by the first pass, because the folder's files have their own checksums. */
+  private byte @Nullable [] checksum;
+
   private AssembledLog(Input input, Checkpoint end, long cutIndex) throws IOException {
     this.input = input;
     this.trim = end.tables().trim();
@@ -138,14 +141,14 @@ public final class AssembledLog {
     }
   }
 
-  Manifest.Log listing(String checksum) {
-    return new Manifest.Log(input.name(), checksum, input.created(), input.options());
+  Manifest.Log listing(LogBackup contents) {
+    return new Manifest.Log(input.name(), contents.checksum(), input.created(), input.options());
   }
 
   LogBackup read(String activity, ExportReader.Pass pass) throws IOException {
     BackupScan scan = new BackupScan(activity, "(backup folder)", header);
-    BackupWriter checksum = new BackupWriter(OutputStream.nullOutputStream());
-    checksum.writeHeader(header);
+    BackupWriter digest = new BackupWriter(OutputStream.nullOutputStream());
+    digest.writeHeader(header);
     try (input) {
       return pass.run(
           new ExportReader() {
@@ -162,13 +165,16 @@ public final class AssembledLog {
                       ? EarlierOffsets.withTrim(stored, trim)
                       : EarlierOffsets.limitTrim(stored, trim.startOffset());
               scan.add(entry);
-              checksum.writeBlock(entry.bytes());
+              if (checksum == null) {
+                digest.writeBlock(entry.bytes());
+              }
               return entry;
             }
 
             @Override
             public LogBackup finish() throws IOException {
-              return scan.summary(checksum.writeChecksum());
+              checksum = checksum == null ? digest.writeChecksum() : checksum;
+              return scan.summary(checksum);
             }
           });
     }

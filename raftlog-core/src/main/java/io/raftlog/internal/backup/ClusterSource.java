@@ -27,7 +27,7 @@ public abstract class ClusterSource implements Closeable {
       LogBackup verified = log.read("verification", LogImport::readAll);
       byName.put(verified.logId(), log);
       contents.add(verified);
-      listed.add(log.listing(verified.checksum()));
+      listed.add(log.listing(verified));
     }
     Manifest manifest = new Manifest(clusterId, listed, omissions);
     return new ClusterSource() {

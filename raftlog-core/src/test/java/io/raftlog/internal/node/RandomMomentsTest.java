@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * result to "invoices" before each commit, also while a backup runs.
  */
 @Tag("slow")
+@Tag("full")
 class RandomMomentsTest {
   private static final List<String> MEMBERS = List.of("a", "b", "c");
   private static final List<String> LOGS = List.of("invoices", "orders");
@@ -79,7 +80,7 @@ class RandomMomentsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = 1)
+  @ValueSource(longs = {1, 2, 3})
   void shouldLackNoRecordBeforeTheMomentAndNoResultOfACommittedRecord(long seed) throws Exception {
     Random random = new Random(seed);
     start("a", 0);
