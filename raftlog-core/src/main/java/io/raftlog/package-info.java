@@ -48,7 +48,7 @@
  *   <li><b>Serving clients:</b> {@link ClientEndpoint}, {@link ClientAccess}, {@link ClientRights},
  *       {@link AccessRefusedException}
  *   <li><b>Operating:</b> {@link Members}, {@link ClusterBackup}, {@link LogBackup}, {@link
- *       BackupRun}
+ *       BackupRun}, {@link BackupOptions}
  *   <li><b>Status:</b> {@link LogStatus}, {@link PeerStatus}, {@link SubscriptionStatus}, {@link
  *       StateStatus}, {@link ClusterStatus}, {@link MemberStatus}, {@link DiskSpace}, {@link
  *       StatusLines}, {@link StatusLine}

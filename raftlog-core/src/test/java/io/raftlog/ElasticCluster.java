@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import java.util.function.Consumer;
 import static io.raftlog.TestCluster.get;
 import static org.awaitility.Awaitility.await;
 
@@ -42,6 +43,9 @@ final class ElasticCluster implements AutoCloseable {
 
   /** The {@code closeWaitsForMajority} limit of nodes that are started from now on. */
   Duration majorityWait = Duration.ZERO;
+
+  /** Changes the builders of nodes that are started from now on. */
+  Consumer<RaftLogNode.Builder> configure = builder -> {};
 
   private final Map<String, MemoryStorage> storages = new HashMap<>();
   private final Map<String, Set<String>> configured = new HashMap<>();
@@ -100,6 +104,7 @@ final class ElasticCluster implements AutoCloseable {
             .storage(storages.get(id));
     configured.get(id).forEach(member -> builder.member(member, "at-" + member));
     logs.forEach(log -> builder.log(log, options));
+    configure.accept(builder);
     nodes.put(id, builder.start());
     if (OnClients.isOn()) {
       clients.put(id, OnClients.clientOf(node(id)));

@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Gives backups and exports access to a node's logs. Thread-safe. */
-record NodeBackups(NodeConfig config, Node node, LocalLogs logs, TaskTimer timer)
+record NodeBackups(NodeConfig config, Node node, LocalLogs logs, NodeRuntime runtime)
     implements RunningBackup.Member {
   @Override
   public String id() {
@@ -24,6 +24,21 @@ record NodeBackups(NodeConfig config, Node node, LocalLogs logs, TaskTimer timer
   }
 
   @Override
+  public boolean isReady() {
+    return node.isReady();
+  }
+
+  @Override
+  public long nowNanos() {
+    return runtime.timer().nowNanos();
+  }
+
+  @Override
+  public long nowMillis() {
+    return runtime.wallClock().getAsLong();
+  }
+
+  @Override
   public String catalogFormation() {
     return Optional.ofNullable(logs.byLogId(Catalog.LOG_ID))
         .flatMap(log -> log.replica.status().formationId())
@@ -33,7 +48,7 @@ record NodeBackups(NodeConfig config, Node node, LocalLogs logs, TaskTimer timer
 
   @Override
   public void catchUp() throws IOException {
-    new ExportWaits("catalog", timer, () -> !node.isClosed())
+    new ExportWaits("catalog", runtime.timer(), () -> !node.isClosed())
         .await(node.cluster().logs().catchUp());
   }
 
@@ -54,7 +69,7 @@ record NodeBackups(NodeConfig config, Node node, LocalLogs logs, TaskTimer timer
         !id.equals(log.replica.config().storageId()),
         log.replica.trims().holds(),
         new ExportWaits(
-            id, timer, () -> !node.isClosed() && log.replica.status().failure().isEmpty()),
+            id, runtime.timer(), () -> !node.isClosed() && log.replica.status().failure().isEmpty()),
         () -> !log.equals(logs.byLogId(id)));
   }
 

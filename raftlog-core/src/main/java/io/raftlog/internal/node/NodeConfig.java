@@ -1,5 +1,6 @@
 package io.raftlog.internal.node;
 
+import io.raftlog.internal.backup.folder.BackupSchedule;
 import io.raftlog.LogOptions;
 import io.raftlog.NodeId;
 import io.raftlog.internal.format.entry.Membership;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param callbacks the executor that completes the application's futures, or null to use the node's
  *     own callback thread
  * @param majorityWait see {@link io.raftlog.RaftLogNode.Builder#closeWaitsForMajority}
+ * @param backup the scheduled backup, or null for none
  */
 public record NodeConfig(
     NodeId id,
@@ -33,7 +35,8 @@ public record NodeConfig(
     Set<String> indexedLogs,
     @Nullable Executor callbacks,
     boolean leadsOnlyIfItMust,
-    Duration majorityWait) {
+    Duration majorityWait,
+ BackupSchedule.@Nullable Settings backup) {
   /** The maximum number of members of a cluster. */
   public static final int MAX_MEMBERS = Membership.MAX_VOTERS;
 
@@ -48,6 +51,6 @@ public record NodeConfig(
         indexedLogs,
         callbacks,
         leadsOnlyIfItMust,
-        majorityWait);
+        majorityWait, backup);
   }
 }

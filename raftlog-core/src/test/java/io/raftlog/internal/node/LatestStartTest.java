@@ -107,7 +107,7 @@ class LatestStartTest {
             Set.of(),
             null,
             id.equals("c"),
-            Duration.ZERO);
+            Duration.ZERO, null);
     Node node = Node.start(config, () -> withClock(new SystemNodeRuntime(config), clock));
     closes.push(node::close);
     return node;

@@ -67,7 +67,7 @@ class LocalLogsTest {
             Set.of(),
             null,
             false,
-            Duration.ZERO));
+            Duration.ZERO, null));
   }
 
   private static RaftLog openWithOneRecord(Node node) {

@@ -79,6 +79,14 @@ public final class BackupFolder {
       }
       return Optional.empty();
     }
+
+    void deleteBefore(long sequence) throws IOException {
+      for (Matcher name : FolderFiles.list(path, POINT)) {
+        if (Long.parseLong(name.group(2)) < sequence) {
+          Files.deleteIfExists(path.resolve(name.group()));
+        }
+      }
+    }
   }
 
   private final Path root;

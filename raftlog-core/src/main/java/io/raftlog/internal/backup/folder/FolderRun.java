@@ -1,5 +1,6 @@
 package io.raftlog.internal.backup.folder;
 
+import java.nio.file.Path;
 import io.raftlog.BackupRun;
 import io.raftlog.internal.backup.LogCut;
 import io.raftlog.internal.backup.RunningBackup;
@@ -48,7 +49,7 @@ public final class FolderRun {
   private static final Logger LOG = LoggerFactory.getLogger(FolderRun.class);
 
   /** The newest point after a run, and what the run has added. */
-  public record Result(Point point, BackupRun summary) {}
+  record Result(Point point, BackupRun summary) {}
 
   private final BackupFolder folder;
   private final RunningBackup.Member member;
@@ -77,7 +78,7 @@ public final class FolderRun {
     this.sequence = newest.map(point -> point.file().sequence()).orElse(0L) + 1;
     this.millis = millis;
     this.ageMillis = previous == null ? 0 : age(previous, millis);
-    this.repairs = folder.requestedRepairs();
+    this.repairs = new ArrayList<>(folder.requestedRepairs());
     if (previous != null) {
       previous.logs().forEach(log -> previousLogs.put(log.name(), log));
     }
@@ -94,7 +95,7 @@ public final class FolderRun {
    * Reads the newest point, and checks that the member may add to the folder. The folder itself is
    * never created, because it is also missing when its volume is not mounted.
    */
-  public static Optional<Point> newest(BackupFolder folder, RunningBackup.Member member)
+  static Optional<Point> newest(BackupFolder folder, RunningBackup.Member member)
       throws IOException {
     if (!Files.isDirectory(folder.root())) {
       throw new IOException(
@@ -134,7 +135,7 @@ public final class FolderRun {
    * @param newest the result of {@link #newest}
    * @param clock the time in milliseconds since 1970
    */
-  public static Result add(
+  static Result add(
       BackupFolder folder, RunningBackup.Member member, Optional<Point> newest, LongSupplier clock)
       throws IOException {
     long startMillis = clock.getAsLong();
@@ -143,6 +144,7 @@ public final class FolderRun {
       FolderRun run = new FolderRun(folder, member, newest, clock.getAsLong());
       backup.copyAll(cut -> run.logs.add(run.copy(cut)));
       Point point = run.finish(startMillis, backup.omissions());
+      hold(folder, point, member);
       return new Result(
           point,
           new BackupRun(
@@ -153,6 +155,27 @@ public final class FolderRun {
               run.bytes,
               point.omissions(),
               run.gaps));
+    }
+  }
+
+  /** See {@link io.raftlog.ClusterBackup#addTo}. */
+  public static BackupRun addTo(Path path, RunningBackup.Member member) throws IOException {
+    BackupFolder folder = new BackupFolder(path);
+    Optional<Point> newest = newest(folder, member);
+    Result result = add(folder, member, newest, member::nowMillis);
+    if (newest.isPresent() && newest.get().day() < result.point().day()) {
+      new Pruning(folder, result.point(), () -> false).merge();
+    }
+    return result.summary();
+  }
+
+  /** Keeps the entries after a point's cuts on this member, so that a trim leaves no gap. */
+  static void hold(BackupFolder folder, Point point, RunningBackup.Member member) {
+    Map<String, Long> cuts = new HashMap<>();
+    point.logs().forEach(log -> cuts.put(log.name() + "_" + log.formation(), log.cutIndex()));
+    for (RunningBackup.Source source : member.running()) {
+      String key = source.log().id() + "_" + source.log().status().formationId().orElse(null);
+      source.holds().keepAfter(folder.root().toString(), cuts.getOrDefault(key, 0L), member.nowNanos());
     }
   }
 
@@ -167,6 +190,7 @@ public final class FolderRun {
     long first = marks.base().index() + 1;
     if (had != null && had.endOffset() < marks.base().endOffset()) {
       gaps.add(new BackupRun.Gap(cut.name(), had.endOffset(), marks.base().endOffset()));
+      LOG.warn("node={} log={} the backup folder {} lacks the offsets from {} to {}, which were deleted before a backup copied them", member.id(), cut.name(), folder.root(), had.endOffset(), marks.base().endOffset() - 1);
     }
     had = had != null && continues(had, cut, marks) ? had : null;
     Chain chain =
@@ -174,6 +198,9 @@ public final class FolderRun {
             had != null ? had.chain() : cut.name() + "_" + cut.formation() + "_" + sequence);
     if (had == null) {
       FolderFiles.createDirectory(chain.path());
+    }
+    if (had != null && first < had.firstIndex()) {
+      repairs.remove(chain.name()); // Pruning relies on a first index that never decreases.
     }
     boolean repaired = had != null && repairs.contains(chain.name());
     if (had != null && repaired) {
@@ -281,7 +308,7 @@ public final class FolderRun {
     if (previous != null
         && previous.logs().equals(logs)
         && previous.omissions().equals(omissions)
-        && previous.ageMillis() / DAY_MILLIS == day()
+        && previous.day() == day()
         && previous.file().millis() <= millis) {
       point = previous.with(folder.confirm(previous.file(), startMillis, member.id()));
     } else {
@@ -298,6 +325,9 @@ public final class FolderRun {
               List.copyOf(logs),
               omissions);
       bytes += point.write();
+      if (!omissions.isEmpty() && (previous == null || !previous.omissions().equals(omissions))) {
+        LOG.warn("node={} folder={} {}", member.id(), folder.root(), omissions);
+      }
     }
     for (String chain : repairs) {
       folder.endRepair(chain);

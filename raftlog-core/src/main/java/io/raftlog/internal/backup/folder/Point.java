@@ -122,6 +122,11 @@ public record Point(
     return file.confirmedMillis() == 0 ? startMillis : file.confirmedMillis();
   }
 
+  /** The folder's age in days, which dates parts and checkpoints. */
+  long day() {
+    return ageMillis / FolderRun.DAY_MILLIS;
+  }
+
   Point with(File confirmed) {
     return new Point(
         confirmed,

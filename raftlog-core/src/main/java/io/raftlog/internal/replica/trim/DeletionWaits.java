@@ -76,6 +76,11 @@ public final class DeletionWaits {
     return waits.stream().anyMatch(wait -> wait.offset > deletedOffset() && wait.offset <= offset);
   }
 
+  /** Whether a call needs the deletion of the record at {@code offset}. */
+  boolean isAnyBeyond(long offset) {
+    return waits.stream().anyMatch(wait -> wait.offset > offset);
+  }
+
   private long deletedOffset() {
     return parts.applier().marks().base().endOffset();
   }

@@ -1,5 +1,7 @@
 package io.raftlog.internal.replica.trim;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import io.raftlog.internal.replica.log.LogApplier;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.ReplicaParts;
@@ -14,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
  * <i>hold</i>, represented by a {@link HeldLog}. Owned by the loop thread.
  */
 public final class ExportHolds {
+  private record FolderHold(long index, long nanos) {}
+
   private final ReplicaParts parts;
+  private final Map<String, FolderHold> folders = new ConcurrentHashMap<>();
   private final List<HeldLog> held = new ArrayList<>();
 
   ExportHolds(ReplicaParts parts) {
@@ -51,6 +56,21 @@ public final class ExportHolds {
         new HeldLog(parts.storage(), applier.checkpoint().encode(), base, durable, unwritten);
     held.add(log);
     result.complete(log);
+  }
+
+  /**
+   * Keeps the entries after an index, which a backup folder still lacks, for ten minutes or until
+   * the next call for that folder. A full disk or an erasure overrides this hold. Any thread may
+   * call this.
+   */
+  public void keepAfter(String folder, long index, long nowNanos) {
+    folders.put(folder, new FolderHold(index, nowNanos));
+  }
+
+  /** Returns the last index that all backup folders have, or {@code Long.MAX_VALUE}. */
+  long backedUpIndex(long nowNanos) {
+    folders.values().removeIf(hold -> nowNanos - hold.nanos() >= HeldLog.MAX_STALL_NANOS);
+    return folders.values().stream().mapToLong(FolderHold::index).min().orElse(Long.MAX_VALUE);
   }
 
   /**
