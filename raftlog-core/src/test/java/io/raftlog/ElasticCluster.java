@@ -1,6 +1,5 @@
 package io.raftlog;
 
-import java.util.function.Consumer;
 import static io.raftlog.TestCluster.get;
 import static org.awaitility.Awaitility.await;
 
@@ -19,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 

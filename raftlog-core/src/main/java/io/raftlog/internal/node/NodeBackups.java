@@ -4,7 +4,6 @@ import io.raftlog.internal.backup.ExportWaits;
 import io.raftlog.internal.backup.LogCut;
 import io.raftlog.internal.backup.RunningBackup;
 import io.raftlog.internal.cluster.catalog.Catalog;
-import io.raftlog.internal.support.TaskTimer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +68,9 @@ record NodeBackups(NodeConfig config, Node node, LocalLogs logs, NodeRuntime run
         !id.equals(log.replica.config().storageId()),
         log.replica.trims().holds(),
         new ExportWaits(
-            id, runtime.timer(), () -> !node.isClosed() && log.replica.status().failure().isEmpty()),
+            id,
+            runtime.timer(),
+            () -> !node.isClosed() && log.replica.status().failure().isEmpty()),
         () -> !log.equals(logs.byLogId(id)));
   }
 

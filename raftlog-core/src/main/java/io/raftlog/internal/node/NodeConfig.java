@@ -1,8 +1,8 @@
 package io.raftlog.internal.node;
 
-import io.raftlog.internal.backup.folder.BackupSchedule;
 import io.raftlog.LogOptions;
 import io.raftlog.NodeId;
+import io.raftlog.internal.backup.folder.BackupSchedule;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.spi.NodeStorage;
 import io.raftlog.spi.Transport;
@@ -36,7 +36,7 @@ public record NodeConfig(
     @Nullable Executor callbacks,
     boolean leadsOnlyIfItMust,
     Duration majorityWait,
- BackupSchedule.@Nullable Settings backup) {
+    BackupSchedule.@Nullable Settings backup) {
   /** The maximum number of members of a cluster. */
   public static final int MAX_MEMBERS = Membership.MAX_VOTERS;
 
@@ -51,6 +51,7 @@ public record NodeConfig(
         indexedLogs,
         callbacks,
         leadsOnlyIfItMust,
-        majorityWait, backup);
+        majorityWait,
+        backup);
   }
 }

@@ -107,7 +107,8 @@ class LatestStartTest {
             Set.of(),
             null,
             id.equals("c"),
-            Duration.ZERO, null);
+            Duration.ZERO,
+            null);
     Node node = Node.start(config, () -> withClock(new SystemNodeRuntime(config), clock));
     closes.push(node::close);
     return node;

@@ -67,7 +67,8 @@ class LocalLogsTest {
             Set.of(),
             null,
             false,
-            Duration.ZERO, null));
+            Duration.ZERO,
+            null));
   }
 
   private static RaftLog openWithOneRecord(Node node) {

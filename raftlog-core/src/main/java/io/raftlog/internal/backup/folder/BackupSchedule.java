@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a member's scheduled backup. One thread looks at the folder, and adds a point when it is the
- * member's {@link Turn}. A second thread does the daily {@link Pruning}, which thus delays no point.
- * No other thread accesses the folder, so a hung folder delays nothing else. The threads are never
- * interrupted, because interrupting a thread in a file channel waits for its write.
+ * member's {@link Turn}. A second thread does the daily {@link Pruning}, which thus delays no
+ * point. No other thread accesses the folder, so a hung folder delays nothing else. The threads are
+ * never interrupted, because interrupting a thread in a file channel waits for its write.
  */
 public final class BackupSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
@@ -117,7 +117,8 @@ public final class BackupSchedule {
     long interval = options.interval().toNanos();
     turn = now;
     if (point == null || !FolderRun.isOwn(point, member)) {
-      runFailure = point == null ? runFailure : "another cluster of the same name wrote the newest point";
+      runFailure =
+          point == null ? runFailure : "another cluster of the same name wrote the newest point";
       return now.delayNanos(false, rank, interval);
     }
     own = now;

@@ -1,6 +1,5 @@
 package io.raftlog.internal.backup.folder;
 
-import java.nio.file.Path;
 import io.raftlog.BackupRun;
 import io.raftlog.internal.backup.LogCut;
 import io.raftlog.internal.backup.RunningBackup;
@@ -12,6 +11,7 @@ import io.raftlog.internal.replica.log.SparseIndex;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -175,7 +175,9 @@ public final class FolderRun {
     point.logs().forEach(log -> cuts.put(log.name() + "_" + log.formation(), log.cutIndex()));
     for (RunningBackup.Source source : member.running()) {
       String key = source.log().id() + "_" + source.log().status().formationId().orElse(null);
-      source.holds().keepAfter(folder.root().toString(), cuts.getOrDefault(key, 0L), member.nowNanos());
+      source
+          .holds()
+          .keepAfter(folder.root().toString(), cuts.getOrDefault(key, 0L), member.nowNanos());
     }
   }
 
@@ -190,7 +192,13 @@ public final class FolderRun {
     long first = marks.base().index() + 1;
     if (had != null && had.endOffset() < marks.base().endOffset()) {
       gaps.add(new BackupRun.Gap(cut.name(), had.endOffset(), marks.base().endOffset()));
-      LOG.warn("node={} log={} the backup folder {} lacks the offsets from {} to {}, which were deleted before a backup copied them", member.id(), cut.name(), folder.root(), had.endOffset(), marks.base().endOffset() - 1);
+      LOG.warn(
+          "node={} log={} the backup folder {} lacks the offsets from {} to {}, which were deleted before a backup copied them",
+          member.id(),
+          cut.name(),
+          folder.root(),
+          had.endOffset(),
+          marks.base().endOffset() - 1);
     }
     had = had != null && continues(had, cut, marks) ? had : null;
     Chain chain =

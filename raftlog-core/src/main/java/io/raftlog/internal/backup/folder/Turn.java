@@ -26,7 +26,8 @@ record Turn(@Nullable Point newest, long pointNanos, long firstNanos, long lookN
     if (last == null) {
       return new Turn(point, nowNanos - age, nowNanos, nowNanos);
     }
-    boolean isNew = point != null && (last.newest == null || !point.file().equals(last.newest.file()));
+    boolean isNew =
+        point != null && (last.newest == null || !point.file().equals(last.newest.file()));
     long pointNanos = isNew ? nowNanos - Math.min(age, nowNanos - last.lookNanos) : last.pointNanos;
     return new Turn(point, pointNanos, last.firstNanos, nowNanos);
   }

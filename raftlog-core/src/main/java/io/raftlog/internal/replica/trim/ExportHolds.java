@@ -1,15 +1,15 @@
 package io.raftlog.internal.replica.trim;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import io.raftlog.internal.replica.log.LogApplier;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.ReplicaParts;
 import io.raftlog.internal.replica.port.FailedRead;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Delays the deletion of trimmed entries while an export still has to read them. Each export gets a

@@ -1,0 +1,155 @@
+package io.raftlog.internal.backup.folder;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlog.internal.backup.LogCut;
+import io.raftlog.internal.backup.RunningBackup;
+import io.raftlog.internal.format.entry.EntryDraft;
+import io.raftlog.internal.format.entry.EntryHeader;
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.format.entry.ProducerId;
+import io.raftlog.internal.format.entry.RecordBodies;
+import io.raftlog.internal.replica.log.Checkpoint;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.Mark;
+import io.raftlog.internal.replica.log.SparseIndex;
+import io.raftlog.internal.replica.log.TimeSteps;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** A cluster without nodes, in virtual time. Each entry of its logs has one record. */
+final class FakeCluster {
+  static final long START_MILLIS = 1_800_000_000_000L;
+
+  /** A log with the entries after {@code base} up to {@code last}. */
+  static final class Log {
+    String formation = UUID.randomUUID().toString();
+    long term = 1;
+    long base;
+    long last = 1;
+  }
+
+  final Map<String, Log> logs = new TreeMap<>();
+  String name = "shop";
+  String catalog = UUID.randomUUID().toString();
+  long nanos;
+
+  /** How far the wall clock is ahead. */
+  long skewMillis;
+
+  Log log(String id) {
+    return logs.computeIfAbsent(id, same -> new Log());
+  }
+
+  void pass(Duration time) {
+    nanos += time.toNanos();
+  }
+
+  static LogEntry entry(long index, long term) {
+    EntryDraft draft = new EntryDraft(0);
+    byte[] text = ("record " + index).getBytes(UTF_8);
+    int unused = draft.append(ProducerId.of("p"), 0, index, RecordBodies.copyOf(text));
+    ByteBuffer body = draft.finish();
+    return LogEntry.seal(
+        new EntryHeader(EntryKind.RECORDS, body.limit(), 1, index, term, index - 1, index, 0),
+        body);
+  }
+
+  /** Asserts that the folder has every file that a restore from a point needs. */
+  static void assertRestorable(BackupFolder folder, Point point) throws IOException {
+    for (Point.Log log : point.logs()) {
+      Chain chain = folder.chain(log.chain());
+      assertThat(chain.checkpoint(log.checkpoint()).marks().base().index())
+          .isEqualTo(log.firstIndex() - 1);
+      try (Chain.Reader reader = chain.reader()) {
+        for (long index = log.firstIndex(); index <= log.cutIndex(); index++) {
+          assertThat(reader.read(index).bytes()).isEqualTo(entry(index, log.cutTerm()).bytes());
+        }
+      }
+    }
+  }
+
+  RunningBackup.Member member(String id) {
+    return new RunningBackup.Member() {
+      @Override
+      public String id() {
+        return id;
+      }
+
+      @Override
+      public String clusterId() {
+        return name;
+      }
+
+      @Override
+      public boolean isReady() {
+        return true;
+      }
+
+      @Override
+      public long nowNanos() {
+        return nanos;
+      }
+
+      @Override
+      public long nowMillis() {
+        return START_MILLIS + nanos / 1_000_000 + skewMillis;
+      }
+
+      @Override
+      public String catalogFormation() {
+        return catalog;
+      }
+
+      @Override
+      public void catchUp() {}
+
+      @Override
+      public List<RunningBackup.Source> running() {
+        return List.of();
+      }
+
+      @Override
+      public List<String> stored() {
+        return List.copyOf(logs.keySet());
+      }
+
+      @Override
+      public LogCut cutStored(String logId) {
+        return cut(logId, logs.get(logId));
+      }
+    };
+  }
+
+  private static LogCut cut(String id, Log log) {
+    SparseIndex marks = new SparseIndex();
+    if (log.base > 0) {
+      marks.trimTo(new Mark(log.base, log.base, 0, 0), log.term);
+    }
+    ByteBuffer checkpoint =
+        new Checkpoint(
+                log.base, log.base, 0, 0, null, Checkpoint.empty().tables(), marks, TimeSteps.NONE)
+            .encode();
+    return new LogCut(
+        id,
+        log.formation,
+        false,
+        null,
+        checkpoint,
+        log.last,
+        log.last,
+        log.last,
+        checkpoint,
+        index -> {
+          assertThat(index).isBetween(log.base + 1, log.last);
+          return List.of(entry(index, log.term));
+        },
+        index -> {});
+  }
+}
