@@ -188,7 +188,8 @@ class RandomMomentsTest {
             Set.of(),
             null,
             false,
-            Duration.ZERO);
+            Duration.ZERO,
+            null);
     LongSupplier skewed = () -> clock.get() + skewMillis;
     nodes.add(
         Node.start(config, () -> LatestStartTest.withClock(new SystemNodeRuntime(config), skewed)));
