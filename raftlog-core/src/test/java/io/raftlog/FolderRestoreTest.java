@@ -8,7 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.raftlog.internal.format.entry.EntryKind;
+import io.raftlog.internal.replica.log.LogEntry;
+import io.raftlog.internal.replica.log.ShiftedStorage;
+import io.raftlog.internal.support.WriteWaiter;
 import io.raftlog.memory.MemoryStorage;
+import io.raftlog.spi.LogStorage;
 import io.raftlog.spi.NodeStorage;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -117,6 +122,16 @@ class FolderRestoreTest {
       assertThat(cluster.log(id).retention()).isEqualTo(Retention.FOREVER);
     }
     assertThat(get(cluster.log("b").subscription("mails")).position()).isEqualTo(3);
+    // A follower applies the retention of each trim entry that it receives.
+    cluster.stop("c");
+    try (MemoryStorage storage = cluster.storage("c")) {
+      storage.open("test", new NodeId("c"));
+      LogStorage stored = new ShiftedStorage(storage.openLog(LOG, new WriteWaiter("none")));
+      assertThat(LogEntry.read(stored, stored.storedState().firstIndex(), 1 << 20))
+          .filteredOn(entry -> entry.header().kind() == EntryKind.TRIM)
+          .isNotEmpty()
+          .allMatch(entry -> !entry.trim().hasMaxBytes());
+    }
   }
 
   @Test
