@@ -224,6 +224,7 @@ public final class FolderRun {
       first = had.firstIndex();
     }
     EntryHeader last = cut.lastIndex() > marks.base().index() ? header(cut, cut.lastIndex()) : null;
+    cut.release().accept(cut.lastIndex() + 1);
     long endOffset = last == null ? marks.base().endOffset() : last.endOffset();
     records += endOffset - (had == null ? marks.base().endOffset() : had.endOffset());
     return new Point.Log(
