@@ -251,3 +251,17 @@ tests:
         eval_time: 30m
         exp_samples:
           - {labels: '{alertname="RaftLogNoLeader", job="raft"}', value: 1}
+  - name: a hung backup folder raises one alert for its cluster, but a short failure raises none
+    interval: 1m
+    input_series:
+      - {series: 'raftlog_backup_healthy{job="hung", member="n1"}', values: '0+0x30'}
+      - {series: 'raftlog_backup_age_seconds{job="hung", member="n1"}', values: '150+60x30'}
+      - {series: 'raftlog_backup_healthy{job="hung", member="n2"}', values: '0+0x30'}
+      - {series: 'raftlog_backup_age_seconds{job="hung", member="n2"}', values: '150+60x30'}
+      - {series: 'raftlog_backup_healthy{job="brief", member="n1"}', values: '0+0x5 1+0x24'}
+      - {series: 'raftlog_backup_age_seconds{job="brief", member="n1"}', values: '150+60x5 10+0x24'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (last_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="RaftLogBackupFailing", job="hung"}', value: 1}

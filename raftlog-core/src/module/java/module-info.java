@@ -40,4 +40,6 @@ module io.raftlog.core {
       io.raftlog.jdbc,
       io.raftlog.spring,
       io.raftlog.table;
+
+  uses java.nio.file.spi.FileSystemProvider;
 }

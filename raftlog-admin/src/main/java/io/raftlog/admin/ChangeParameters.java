@@ -53,6 +53,7 @@ final class ChangeParameters {
     accept("log to", Route.TRANSFER);
     accept("action", Route.CHANGE_MEMBERS);
     BY_ROUTE.put(Route.ERASE_DELETED_LOGS, List.of());
+    BY_ROUTE.put(Route.ADD_RESTORE_POINT, List.of());
   }
 
   private ChangeParameters() {}

@@ -1,10 +1,14 @@
 package io.raftlog.cli;
 
+import io.raftlog.BackupRun;
 import io.raftlog.ClusterBackup;
+import io.raftlog.admin.internal.protocol.BackupView;
 import io.raftlog.admin.internal.protocol.Route;
 import io.raftlog.admin.internal.protocol.Words;
 import io.raftlog.internal.backup.BackupFile;
 import io.raftlog.internal.backup.StoppedBackup;
+import io.raftlog.internal.backup.folder.BackupFolder;
+import io.raftlog.internal.shared.FolderLocations;
 import io.raftlog.rocksdb.StoppedDirectory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,13 +24,18 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "backup",
-    description = "Copy all logs to one file, from a running cluster or from stopped nodes.")
+    description = "Add a restore point to the members' backup folder, or copy all logs to a file.")
 final class BackupCommand extends Action {
 
   @Mixin final Connection connection = new Connection();
 
-  @Parameters(paramLabel = "FILE", description = "The local file to write; it must not exist.")
-  Path file = Path.of("");
+  @Parameters(
+      paramLabel = "FOLDER|FILE",
+      description = {
+        "FOLDER: the backup folder that the members are configured with, as this host sees it. A member adds the point, and the command checks that it has arrived in FOLDER.",
+        "FILE: a new ZIP file on this host, for a full copy."
+      })
+  String destination = "";
 
   @Option(
       names = "--dir",
@@ -47,10 +56,14 @@ final class BackupCommand extends Action {
       throw new Failure(
           Exit.USAGE, "--salvage needs --dir, and --dir cannot be combined with --node");
     }
-    if (file.toString().equals("-")) {
+    if (destination.equals("-")) {
       throw new Failure(
           Exit.USAGE,
           "cannot write a backup to standard output, because it is read back for verification; specify a file");
+    }
+    Path file = FolderLocations.parse(destination);
+    if (destination.endsWith("/") || Files.isDirectory(file)) {
+      return addPoint(file, terminal);
     }
     ClusterBackup backup;
     try (BackupFile target = new BackupFile(file)) {
@@ -65,6 +78,49 @@ final class BackupCommand extends Action {
     BackupSummary.of(backup).print(terminal);
     terminal.text("Wrote %s, %s.".formatted(file, Words.size(Files.size(file))));
     return Exit.OK;
+  }
+
+  private Exit addPoint(Path folder, Terminal terminal) throws IOException {
+    if (!directories.isEmpty()) {
+      throw new Failure(
+          Exit.USAGE, "--dir writes a ZIP file, but %s is a folder".formatted(destination));
+    }
+    BackupView.Run run =
+        connection
+            .open(terminal)
+            .any(node -> node.call(Endpoint.Query.of(Route.ADD_RESTORE_POINT)));
+    if (!contains(folder, run)) {
+      throw new Failure(
+          Exit.FAILED,
+          "%s did not receive a restore point: node %s has added it to its configured folder %s. Pass that folder as this host sees it, or the name of a ZIP file for a copy on this host"
+              .formatted(destination, run.node(), run.folder()));
+    }
+    terminal.data(run);
+    run.omissions().forEach(omission -> terminal.text("LEFT OUT: " + omission));
+    for (BackupRun.Gap gap : run.gaps()) {
+      terminal.text(
+          "LEFT OUT: offsets %s to %s of log %s were trimmed before they were backed up"
+              .formatted(gap.fromOffset(), gap.toOffset() - 1, gap.logId()));
+    }
+    terminal.text(
+        "Node %s added %s, %s. Restore point %s is complete until %s."
+            .formatted(
+                run.node(),
+                Words.count(run.addedRecords(), "record"),
+                Words.size(run.addedBytes()),
+                run.point(),
+                Values.time(run.timeMillis())));
+    return Exit.OK;
+  }
+
+  private static boolean contains(Path folder, BackupView.Run run) throws IOException {
+    List<BackupFolder.Hour> hours = new BackupFolder(folder).hours();
+    for (int i = hours.size() - 1; i >= 0; i--) {
+      if (hours.get(i).points().stream().anyMatch(point -> point.name().equals(run.point()))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private ClusterBackup download(Terminal terminal, BackupFile target) throws IOException {

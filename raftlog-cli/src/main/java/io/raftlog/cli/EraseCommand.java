@@ -1,11 +1,16 @@
 package io.raftlog.cli;
 
+import io.raftlog.admin.internal.protocol.BackupView;
 import io.raftlog.admin.internal.protocol.ErasureView;
 import io.raftlog.admin.internal.protocol.MembersView;
 import io.raftlog.admin.internal.protocol.NodeView;
 import io.raftlog.admin.internal.protocol.Route;
 import io.raftlog.admin.internal.protocol.Words;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -16,6 +21,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,6 +37,9 @@ import picocli.CommandLine.Parameters;
     description =
         "Erase trimmed records, or deleted logs, from the files of all members. Needs the admin endpoint of every member.")
 final class EraseCommand extends Action {
+  /** How much longer than its period a backup folder can keep a record. */
+  private static final Duration PRUNING_DELAY = Duration.ofDays(3);
+
   @Mixin final Connection connection = new Connection();
 
   @Parameters(arity = "0..1", paramLabel = "LOG", description = "The name of the trimmed log.")
@@ -97,7 +106,27 @@ final class EraseCommand extends Action {
     confirmed.putAll(logIdentities(cluster.survey(null)));
     confirmed.keySet().retainAll(endpoints.values());
     requireOneCluster(confirmed);
+    survey.nodes().values().stream()
+        .flatMap(node -> Stream.ofNullable(node.backup()))
+        .map(this::describeCopies)
+        .distinct()
+        .forEach(terminal::note);
     return Exit.OK;
+  }
+
+  /** With {@code --deleted-logs}, the names are unknown, so the longest period applies. */
+  private String describeCopies(BackupView backup) {
+    long millis =
+        backup.keepRecordsMillis().entrySet().stream()
+            .filter(period -> log == null || period.getKey().equals(log))
+            .map(Map.Entry::getValue)
+            .reduce(backup.keepMillis(), Math::max);
+    return "the backup folder %s keeps these records until about %s%s"
+        .formatted(
+            backup.folder(),
+            LocalDate.ofInstant(
+                Instant.now().plusMillis(millis).plus(PRUNING_DELAY), ZoneOffset.UTC),
+            log == null ? "" : ", or longer if the log still has records of the same day");
   }
 
   /** Returns for each node the random ids that its logs received when they were bootstrapped. */

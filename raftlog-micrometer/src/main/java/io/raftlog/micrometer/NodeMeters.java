@@ -99,6 +99,16 @@ final class NodeMeters {
         "1 if the node rejects a renewed certificate, and must not be restarted",
         () ->
             node.report().certificates().stream().anyMatch(status -> status.refusal().isPresent()));
+    if (node.report().backup().isPresent()) {
+      meters.duration(
+          "raftlog.backup.age",
+          "Age of the newest restore point in the backup folder",
+          () -> node.report().backup().orElseThrow().age());
+      meters.flag(
+          "raftlog.backup.healthy",
+          "1 if the backup folder works, and has a recent restore point",
+          () -> node.report().backup().orElseThrow().isHealthy());
+    }
   }
 
   private static Timer phase(MeterGroup meters, String phase) {

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.raftlog.BackupOptions;
 import io.raftlog.ClientAccess;
 import io.raftlog.ClientEndpoint;
 import io.raftlog.ClientRights;
@@ -55,6 +56,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -102,6 +104,34 @@ class RaftLogMetricsTest {
 
     assertThat(gauge("raftlog.key.index.ready", "log", "orders")).isEqualTo(1);
     assertThat(registry.find("raftlog.key.index.lag").tag("log", "plain").gauge()).isNull();
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldReportTheBackupFolderAsHealthyOnlyOnceItWorks(@TempDir Path volume) throws Exception {
+    Path folder = volume.resolve("shop");
+    RaftLogNode member =
+        RaftLogNode.builder("n1")
+            .cluster("test")
+            .member("n1", "n1")
+            .transport(network.transport())
+            .storage(new MemoryStorage())
+            .log("orders", OPTIONS)
+            .backup(folder, BackupOptions.DEFAULT.withInterval(Duration.ofMillis(200)))
+            .start();
+    try (member) {
+      new RaftLogMetrics(member).bindTo(registry);
+      until(() -> registry.find("raftlog.backup.healthy").gauge() != null);
+      until(() -> gauge("raftlog.backup.age") > 0.3);
+      assertThat(gauge("raftlog.backup.healthy")).isZero();
+
+      Files.createDirectory(folder);
+
+      until(() -> gauge("raftlog.backup.healthy") == 1);
+      assertThat(registry.scrape())
+          .contains("raftlog_backup_age_seconds{", "raftlog_backup_healthy{");
+      checkThatMetersAreDocumented();
+    }
   }
 
   @Test

@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.Consistency;
 import io.raftlog.RaftLog;
+import io.raftlog.RaftLogNode;
+import io.raftlog.internal.shared.NodeInternals;
+import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,6 +20,7 @@ import org.springframework.core.SpringProperties;
 
 /** Tests the beans of a training run. {@link AheadOfTimeTest} has a real run, which halts. */
 @Isolated
+@Tag("slow")
 class TrainingRunTest {
   @BeforeEach
   void markTrainingRun() throws ClassNotFoundException {
@@ -43,6 +49,13 @@ class TrainingRunTest {
       assertThat(log.consumers()).as("relays on the in-memory log").isEmpty();
       assertThat(database.jdbc.queryForList("SELECT name FROM raftlog_outbox", String.class))
           .containsExactly("application");
+    }
+  }
+
+  @Test
+  void shouldNotBackUp(@TempDir Path folder) {
+    try (var context = Contexts.start("logs=a", "backup.folder=" + folder)) {
+      assertThat(NodeInternals.of(context.getBean(RaftLogNode.class)).report().backup()).isEmpty();
     }
   }
 

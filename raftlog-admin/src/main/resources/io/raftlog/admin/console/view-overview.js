@@ -2,7 +2,7 @@
 /** @import { Overview, View } from "./types.js" */
 import { isStale } from "./cluster.js";
 import { findingsCard } from "./findings.js";
-import { byteSize, count, plural } from "./format.js";
+import { byteSize, count, duration, plural } from "./format.js";
 import { href, logLink } from "./links.js";
 import { html } from "./lit-html.js";
 import { PagedCard, sortableTable } from "./table.js";
@@ -26,6 +26,7 @@ export function overviewView() {
         "Members reachable": `${members.filter((member) => member.connected).length} of ${members.length}`,
         "Consumer groups": html`<a href=${href("groups")}>${count(groups.length)}</a>`,
         "Pending dead letters": html`<a href=${href("dead-letters")}>${count(pending)}</a>`,
+        "Newest restore point": newestPoint(overview),
       }),
       findingsCard(findingList, overview),
       groups.length === 0 ? "" : mostLagCard(overview),
@@ -46,6 +47,14 @@ function health({ problems, warnings }) {
   if (isStale()) return badge("neutral", "Unknown");
   if (problems.length > 0) return badge("bad", plural(problems.length, "problem"));
   return warnings.length > 0 ? badge("warn", plural(warnings.length, "warning")) : badge("good", "Healthy");
+}
+
+/** @param {Overview} overview */
+function newestPoint({ backup }) {
+  if (isStale()) return badge("neutral", "Unknown");
+  if (!backup) return badge("neutral", "No backup folder");
+  const age = backup.newestPointMillis === undefined ? "None" : `${duration(backup.ageMillis)} ago`;
+  return backup.healthy ? age : badge("bad", age);
 }
 
 /** @param {Overview["members"][number]} member */

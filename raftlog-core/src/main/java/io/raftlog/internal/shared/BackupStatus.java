@@ -1,5 +1,7 @@
 package io.raftlog.internal.shared;
 
+import io.raftlog.BackupOptions;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -9,7 +11,7 @@ import java.util.Optional;
  * the folder, so it never blocks.
  *
  * @param folder the folder that the member's builder names
- * @param interval the configured time between two restore points
+ * @param options the options that the member's builder sets
  * @param newestPoint the time before which the folder lacks no acknowledged record, whichever
  *     member wrote the point. It also advances while the cluster is idle. Empty until this member
  *     has seen a point of its cluster
@@ -19,8 +21,8 @@ import java.util.Optional;
  *     after a later success
  */
 public record BackupStatus(
-    String folder,
-    Duration interval,
+    Path folder,
+    BackupOptions options,
     Optional<Instant> newestPoint,
     Duration age,
     Optional<String> failure) {
@@ -31,6 +33,6 @@ public record BackupStatus(
   public boolean isHealthy() {
     return failure.isEmpty()
         && newestPoint.isPresent()
-        && age.compareTo(interval.multipliedBy(STALE_INTERVALS)) < 0;
+        && age.compareTo(options.interval().multipliedBy(STALE_INTERVALS)) < 0;
   }
 }

@@ -9,9 +9,12 @@ import io.raftlog.RaftLogClient;
 import io.raftlog.RaftLogNode;
 import io.raftlog.RaftLogs;
 import io.raftlog.StateStatus;
+import io.raftlog.internal.shared.BackupStatus;
+import io.raftlog.internal.shared.FolderLocations;
 import io.raftlog.internal.shared.LogReport;
 import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.NodeInternals;
+import io.raftlog.internal.shared.NodeReport;
 import io.raftlog.internal.shared.ReplicaReport;
 import io.raftlog.spi.LogObserver;
 import io.raftlog.spring.RaftLogListeners;
@@ -108,7 +111,9 @@ final class ActuatorReport {
     report.put("ready", problem.isEmpty());
     problem.ifPresent(text -> report.put("problem", text));
     if (node instanceof RaftLogNode member) {
-      NodeInternals.of(member).report().certificates().stream()
+      NodeReport state = NodeInternals.of(member).report();
+      state.backup().ifPresent(backup -> report.put("backup", describeBackup(backup)));
+      state.certificates().stream()
           .flatMap(certificate -> certificate.refusal().stream())
           .findFirst()
           .ifPresent(refusal -> report.put("certificateRefusal", refusal));
@@ -130,6 +135,16 @@ final class ActuatorReport {
                   table -> table.elections().stream().map(each -> describeElection(table, each)))
               .toList());
     }
+    return report;
+  }
+
+  private static Map<String, Object> describeBackup(BackupStatus backup) {
+    Map<String, Object> report = new LinkedHashMap<>();
+    report.put("folder", FolderLocations.format(backup.folder()));
+    report.put("healthy", backup.isHealthy());
+    backup.newestPoint().ifPresent(time -> report.put("newestPointMillis", time.toEpochMilli()));
+    report.put("ageMillis", backup.age().toMillis());
+    backup.failure().ifPresent(failure -> report.put("failure", failure));
     return report;
   }
 

@@ -67,7 +67,7 @@ class ShellRecipesTest {
 
   @Test
   void shouldSaveEachNightAndReportAFailedBackup() throws Exception {
-    String job = MANUAL.block("backup.md", "raftlog verify");
+    String job = MANUAL.block("../reference/backup.md", "raftlog verify");
     RaftLog log = start("shop", "old", "n1");
     for (int night = 0; night < 2; night++) {
       order(log, night).join();
@@ -175,7 +175,9 @@ class ShellRecipesTest {
     stopAll();
     succeed(
         "file=shop.zip\n"
-            + MANUAL.block("backup.md", "raftlog restore").replace("/var/lib/shop", "new/n1"));
+            + MANUAL
+                .block("../reference/backup.md", "raftlog restore")
+                .replace("/var/lib/shop", "new/n1"));
     return start("shop2", "new", "n1");
   }
 

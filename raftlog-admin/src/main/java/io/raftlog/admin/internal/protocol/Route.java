@@ -39,6 +39,8 @@ public final class Route<T> {
       post("records", Appends.Outcome.class, Load.DATA);
 
   public static final Route<InputStream> BACKUP = download("backup");
+  public static final Route<BackupView.Run> ADD_RESTORE_POINT =
+      post("backup/point", BackupView.Run.class, Load.DATA);
   public static final Route<InputStream> EXPORT = download("export");
   public static final Route<NodeView.LogChange> CREATE_LOG =
       post("logs/create", NodeView.LogChange.class, Load.CONTROL);

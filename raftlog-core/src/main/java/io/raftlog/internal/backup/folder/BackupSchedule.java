@@ -158,8 +158,8 @@ public final class BackupSchedule {
   public BackupStatus status() {
     Optional<Turn> seen = Optional.ofNullable(own);
     return new BackupStatus(
-        folder.root().toString(),
-        options.interval(),
+        folder.root(),
+        options,
         seen.map(Turn::newest).map(point -> Instant.ofEpochMilli(point.completeMillis())),
         Duration.ofNanos(member.nowNanos() - seen.map(Turn::pointNanos).orElse(startNanos)),
         Optional.ofNullable(runFailure).or(() -> Optional.ofNullable(pruningFailure)));

@@ -48,6 +48,7 @@ final class EmptyValues {
       return false;
     }
     return !overridesValue
-        || !(RESTRICTIONS.contains(name) || name.toString().contains(".retention"));
+        || !(RESTRICTIONS.contains(name)
+            || name.toString().matches(".*\\.(retention|backup\\.keep).*"));
   }
 }

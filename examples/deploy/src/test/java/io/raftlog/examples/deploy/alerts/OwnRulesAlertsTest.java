@@ -23,9 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 class OwnRulesAlertsTest {
   private static final String TARGET = "namespace='prod',job='shop'";
   private static final String MEMBER = "raftlog_disk_level{" + TARGET + "}";
-  private static final String BACKUP = "shop_backup_success_seconds{namespace='prod'}";
+  private static final String BACKUP = "raftlog_backup_healthy{" + TARGET + "}";
   private static final String NOT_SCRAPED = "alertname='ShopNotScraped'," + TARGET;
-  private static final String NO_BACKUP = "alertname='ShopBackupMissing',namespace='prod'";
+  private static final String NO_BACKUP = "alertname='ShopBackupMissing'," + TARGET;
   private static final int HOUR = 60;
 
   private Promtool promtool;
@@ -45,9 +45,9 @@ class OwnRulesAlertsTest {
   }
 
   @Test
-  void shouldTakeOverWhenTheShippedAlertEndsAndReportAnOldBackup() throws Exception {
+  void shouldTakeOverWhenTheShippedAlertEndsAndReportADroppedBackupFolder() throws Exception {
     promtool.add(MEMBER, "0 stale");
-    promtool.add(BACKUP, "0+0x" + 27 * HOUR);
+    promtool.add(BACKUP, "1+0x" + 26 * HOUR);
 
     promtool.expectFired(23 * HOUR, List.of("alertname='RaftLogNoMetrics'," + TARGET));
     promtool.expectFiring(25 * HOUR, List.of(NOT_SCRAPED));
@@ -74,7 +74,7 @@ class OwnRulesAlertsTest {
     }
     recording.values().forEach((series, values) -> promtool.add(series.withTarget(TARGET), values));
     promtool.add(MEMBER, "0+0x31");
-    promtool.add(BACKUP, "0+0x31");
+    promtool.add(BACKUP, "1+0x31");
 
     promtool.expectFired(30, List.of());
     promtool.expectFiring(31, List.of("alertname='ShopJobHung',code_function='report'," + TARGET));
