@@ -151,6 +151,19 @@ class ErasureRecipesTest {
   }
 
   @Test
+  void shouldEraseALogThatNoBuilderNamesAfterItsDeletion() throws IOException {
+    start("people");
+    shell.ok("append people", SECRET);
+    cluster.close();
+    start("orders");
+
+    assertThat(shell.ok("logs delete people --yes")).contains("Log people is deleted");
+    assertThat(shell.ok("erase --deleted-logs")).doesNotContain("[people]");
+
+    assertThat(stopAndFindSecret()).isFalse();
+  }
+
+  @Test
   void shouldNameALogThatWasOnlyRemovedFromTheBuilder() throws IOException {
     start("people");
     shell.ok("append people", SECRET);
