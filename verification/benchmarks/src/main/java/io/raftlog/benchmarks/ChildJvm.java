@@ -1,8 +1,7 @@
 package io.raftlog.benchmarks;
 
-import io.raftlog.benchmarks.comparison.CpuTime;
 import io.raftlog.benchmarks.contender.ContenderKind;
-import io.raftlog.benchmarks.load.Flags;
+import io.raftlog.benchmarks.load.CpuTime;
 import io.raftlog.harness.JavaProcess;
 import java.io.File;
 import java.io.IOException;
@@ -14,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
  * Starts {@link WorkerMain}, or another class, in a new JVM. All contenders get the same flags. A
@@ -27,6 +25,23 @@ record ChildJvm(Path module) {
   /** The memory flags of a JVM that runs only one replica. */
   private static final List<String> SMALL_MEMORY =
       List.of("-Xms512m", "-Xmx512m", "-XX:+AlwaysPreTouch");
+
+  /**
+   * The flags of a JVM that runs three replicas and their load. It gets the JIT compiler threads
+   * that it would have on eight cores. On two cores, its one optimizing thread would compete with
+   * all the threads of the load, which prolongs the warm-up.
+   */
+  private static final List<String> CLUSTER_FLAGS =
+      List.of("-Xms3g", "-Xmx3g", "-XX:+AlwaysPreTouch", "-XX:CICompilerCount=4");
+
+  /** The flags of a scenario's JVM, with the same compiler threads. */
+  private static final List<String> SCENARIO_FLAGS =
+      List.of(
+          "-Xms2g",
+          "-Xmx2g",
+          "-XX:+AlwaysPreTouch",
+          "-XX:MaxDirectMemorySize=2g",
+          "-XX:CICompilerCount=4");
 
   /** Access to native code and to the JDK's internals, which RocksDB, Netty and the peers use. */
   private static final JavaProcess JVM =
@@ -43,51 +58,30 @@ record ChildJvm(Path module) {
   /** A system property that is passed to the child. */
   private static final String VERSION = "raftlog.version";
 
-  /**
-   * The interval at which the child's output is polled for progress. It is long, so that polling
-   * does not disturb the measurement.
-   */
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
-
-  /** How long a child may take to exit before it is killed. */
-  private static final Duration SHUTDOWN_LIMIT = Duration.ofSeconds(5);
-
   /** The number of output lines that are shown when a run fails. */
   private static final int TAIL_LINES = 15;
 
   /**
    * Runs {@link WorkerMain} and waits until it has ended.
    *
-   * @param kind the contender whose class path is used; empty for this process' class path
-   * @param flags the JVM's memory flags
    * @param arguments the worker's arguments
    * @param output the file for the process' output
    * @param limit the time after which the process is killed
-   * @param progress receives the process' progress lines, a few seconds late
    * @return a description of the failure; empty if the run succeeded
    */
-  Optional<String> run(
-      Optional<ContenderKind> kind,
-      Flags flags,
-      List<String> arguments,
-      Path output,
-      Duration limit,
-      Consumer<String> progress)
+  Optional<String> run(List<String> arguments, Path output, Duration limit)
       throws IOException, InterruptedException {
     Process process =
-        builder(kind, flags.arguments(), WorkerMain.class, arguments)
+        builder(ContenderKind.RAFTLOG, SCENARIO_FLAGS, WorkerMain.class, arguments)
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
     try {
-      if (!ends(process, limit, new ProgressLines(output), progress)) {
+      if (!process.waitFor(limit.toSeconds(), TimeUnit.SECONDS)) {
         return Optional.of(
             "no result after " + limit.toSeconds() + " s; see " + output.getFileName());
       }
     } finally {
-      // Let the shutdown hooks run first, because they stop the database servers.
-      process.destroy();
-      process.waitFor(SHUTDOWN_LIMIT.toSeconds(), TimeUnit.SECONDS);
       process.destroyForcibly().waitFor();
     }
     return process.exitValue() == 0
@@ -101,21 +95,6 @@ record ChildJvm(Path module) {
                 + tail(output));
   }
 
-  private static boolean ends(
-      Process process, Duration limit, ProgressLines lines, Consumer<String> progress)
-      throws IOException, InterruptedException {
-    long startNanos = System.nanoTime();
-    while (true) {
-      long left = limit.toNanos() - (System.nanoTime() - startNanos);
-      boolean ended =
-          process.waitFor(Math.min(left, POLL_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
-      lines.next().forEach(progress);
-      if (ended || left <= POLL_INTERVAL.toNanos()) {
-        return ended;
-      }
-    }
-  }
-
   /**
    * Starts a JVM with a small heap. Its standard input and output belong to the caller.
    *
@@ -126,13 +105,21 @@ record ChildJvm(Path module) {
    */
   Process start(ContenderKind kind, Class<?> main, List<String> arguments, Path errors)
       throws IOException {
-    return builder(Optional.of(kind), SMALL_MEMORY, main, arguments)
+    return builder(kind, SMALL_MEMORY, main, arguments)
         .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
         .start();
   }
 
+  /** Starts {@link ContenderMain}. Its standard input and output belong to the caller. */
+  Process startContender(ContenderKind kind, List<String> arguments, Path errors)
+      throws IOException {
+    return builder(kind, CLUSTER_FLAGS, ContenderMain.class, arguments)
+        .redirectError(errors.toFile())
+        .start();
+  }
+
   private ProcessBuilder builder(
-      Optional<ContenderKind> kind, List<String> memory, Class<?> main, List<String> arguments)
+      ContenderKind kind, List<String> memory, Class<?> main, List<String> arguments)
       throws IOException {
     return JVM.with(memory)
         .with("-D" + VERSION + "=" + System.getProperty(VERSION, "unknown"))
@@ -140,8 +127,8 @@ record ChildJvm(Path module) {
         .running(main.getName(), arguments);
   }
 
-  private String classPath(Optional<ContenderKind> kind) throws IOException {
-    Optional<String> folder = kind.flatMap(ContenderKind::classPathFolder);
+  private String classPath(ContenderKind kind) throws IOException {
+    Optional<String> folder = kind.classPathFolder();
     if (folder.isEmpty()) {
       return JVM.classPath();
     }

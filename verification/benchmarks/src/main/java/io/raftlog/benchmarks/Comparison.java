@@ -1,141 +1,166 @@
 package io.raftlog.benchmarks;
 
-import io.raftlog.benchmarks.comparison.Budget;
-import io.raftlog.benchmarks.comparison.Meter;
+import com.google.gson.Gson;
+import io.raftlog.benchmarks.ContenderMain.Request;
+import io.raftlog.benchmarks.comparison.Entrant;
+import io.raftlog.benchmarks.comparison.Figure;
 import io.raftlog.benchmarks.comparison.Row;
+import io.raftlog.benchmarks.comparison.Section;
 import io.raftlog.benchmarks.comparison.Series;
-import io.raftlog.benchmarks.comparison.Session;
-import io.raftlog.benchmarks.comparison.Setup;
-import io.raftlog.benchmarks.contender.AccessLog;
+import io.raftlog.benchmarks.comparison.Turn;
+import io.raftlog.benchmarks.comparison.Turns;
+import io.raftlog.benchmarks.contender.ContenderKind;
 import io.raftlog.benchmarks.contender.Directories;
-import io.raftlog.benchmarks.contender.Payloads;
-import io.raftlog.benchmarks.load.AppendRows;
-import io.raftlog.benchmarks.load.Flags;
-import io.raftlog.benchmarks.pipeline.Pipeline;
 import io.raftlog.benchmarks.report.Results;
-import io.raftlog.benchmarks.scenario.CostRows;
-import io.raftlog.benchmarks.scenario.EventStoreRow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Runs the workload {@code comparison} within {@code --budget}, one session after another. Each
- * session has its own worker JVM, so that a crash or a hang costs only that session's rows.
- *
- * @param options the command line
- * @param jvm starts the workers
- * @param folder the folder for the workers' output
- * @param results the results file
- * @param say prints progress
+ * Runs the workload {@code comparison}. Each contender has one JVM for all sections, so that it
+ * warms up only once. Used once, by one thread.
  */
-record Comparison(Options options, ChildJvm jvm, Path folder, Path results, Consumer<String> say) {
-  /** How long a worker may exceed its time before it is stopped. */
-  private static final Duration GRACE = Duration.ofSeconds(150);
-
-  /** Runs all sessions. */
-  void run() throws IOException, InterruptedException {
-    List<Session> sessions = options.sessions();
-    Budget budget =
-        new Budget(
-            options.budget(), sessions.stream().mapToLong(Session::weight).sum(), System::nanoTime);
-    for (int index = 0; index < sessions.size(); index++) {
-      Session session = sessions.get(index);
-      Duration time = budget.next(session.weight());
-      say.accept("%s, for at most %d s".formatted(session.label(), time.toSeconds()));
-      int before = Results.read(results).series().size();
-      Optional<String> failure =
-          time.isZero() ? Optional.of("--budget was used up") : runWorker(index, session, time);
-      List<Series> all = Results.read(results).series();
-      List<Series> saved = all.subList(before, all.size());
-      for (Series series : saved) {
-        say.accept(
-            "  %s, %s: %s"
-                .formatted(
-                    series.contender(), series.row().label(), series.refusal().orElse("accepted")));
-      }
-      if (failure.isPresent()) {
-        saveFailure(session, saved, failure.get());
-      }
-    }
+final class Comparison implements Turns.Contenders {
+  /** Saves results, and writes the report. */
+  interface Store {
+    void save(List<String> lines) throws IOException;
   }
 
-  private Optional<String> runWorker(int index, Session session, Duration time)
-      throws IOException, InterruptedException {
-    Path data = options.data().resolve(session.label());
+  private final Options options;
+  private final ChildJvm jvm;
+  private final Path logs;
+  private final Consumer<String> say;
+  private final Path data;
+  private final Map<ContenderKind, ContenderProcess> running = new EnumMap<>(ContenderKind.class);
+
+  /**
+   * Prepares the comparison.
+   *
+   * @param logs the folder for the contenders' output
+   * @param say prints progress
+   */
+  Comparison(Options options, ChildJvm jvm, Path logs, Consumer<String> say) {
+    this.options = options;
+    this.jvm = jvm;
+    this.logs = logs;
+    this.say = say;
+    this.data = options.data().resolve(Workload.COMPARISON.label());
+  }
+
+  /** Measures the sections, and saves each as soon as it has ended. */
+  void run(Store store) throws IOException, InterruptedException {
     Directories.delete(data);
-    Files.createDirectories(data);
-    List<String> arguments =
-        new ArrayList<>(
-            List.of(
-                WorkerMain.COMPARISON,
-                results.toString(),
-                data.toString(),
-                "1",
-                String.valueOf(index),
-                String.valueOf(time.toSeconds())));
-    arguments.addAll(options.workerArguments());
-    boolean isTuned = session.setup() == Setup.CLIENTS || session.setup() == Setup.EVENTS;
     try {
-      return jvm.run(
-          Optional.of(session.kinds().get(0)),
-          isTuned ? Flags.TUNED : Flags.DEFAULT,
-          arguments,
-          folder.resolve(session.label() + ".log"),
-          time.plus(GRACE),
-          text -> say.accept("  " + text));
+      startContenders();
+      for (ContenderProcess contender : running.values()) {
+        store.save(List.of(Results.line(new Results.Version(contender.ask("" + Request.VERSION)))));
+      }
+      Turns turns = new Turns(this, options.rounds(), options.warmUp());
+      for (Section section : options.sections()) {
+        List<Series> measured = turns.measure(section.rows());
+        store.save(measured.stream().map(Results::line).toList());
+        say.accept("saved the section " + section.label());
+        measured.forEach(this::sayResult);
+        closeLoads();
+      }
     } finally {
+      for (ContenderProcess contender : running.values()) {
+        contender.stop();
+      }
       Directories.delete(data);
     }
   }
 
-  /**
-   * Saves the rows that a failed worker did not finish as failed. Append rows are valid only once
-   * the replicas have been checked at the end of the session, so the finished ones fail too.
-   */
-  private void saveFailure(Session session, List<Series> saved, String cause) throws IOException {
-    say.accept("failed: " + cause);
-    List<String> lines = new ArrayList<>();
-    for (String contender : session.contenders()) {
-      for (Row row : session.rows()) {
-        Optional<Series> finished = Results.latest(saved, row, contender);
-        if (finished.isEmpty()) {
-          lines.add(Results.line(new Series(row, contender, null, List.of(), cause)));
-        } else if (row.setup() == Setup.APPENDS && finished.get().failure() == null) {
-          lines.add(Results.line(finished.get().failed(cause)));
-        }
+  private void startContenders() throws IOException {
+    List<ContenderKind> kinds =
+        options.sections().stream()
+            .flatMap(section -> section.rows().stream())
+            .flatMap(row -> row.entrants().stream())
+            .map(Entrant::kind)
+            .distinct()
+            .toList();
+    for (ContenderKind kind : kinds) {
+      Path directory = Files.createDirectories(data.resolve(kind.label()));
+      List<String> arguments = new ArrayList<>(List.of(kind.label(), directory.toString()));
+      if (options.text() != null) {
+        arguments.add(options.text().toString());
       }
+      Path log = logs.resolve(kind.label() + ".log");
+      running.put(kind, new ContenderProcess(jvm.startContender(kind, arguments, log), log));
     }
-    Results.append(results, lines);
   }
 
-  /** Measures one session in this JVM, and saves each row as soon as it has ended. */
-  static void measure(Options options, Session session, Duration time, Path data, Path results)
-      throws Exception {
-    Meter meter =
-        new Meter(
-            session,
-            new Budget(time, session.weight(), System::nanoTime),
-            options.duration(),
-            options.warmUp(),
-            data.toFile()::getUsableSpace,
-            series -> Results.append(results, List.of(Results.line(series))));
-    Payloads text = AccessLog.payloads(options.text());
-    switch (session.setup()) {
-      case APPENDS ->
-          AppendRows.measure(
-              session.kinds().get(0), text, new Payloads(options.payloadBytes()), data, meter);
-      case EMBEDDED -> {
-        Pipeline.measureEmbedded(text, options.backlog(), data, meter);
-        CostRows.measure(CostRows.GROUPS, CostRows.LOGS, data, meter);
+  /** Opens the loads concurrently, because filling a log does not use all cores. */
+  @Override
+  public void open(Row row) throws IOException {
+    say.accept("preparing " + row.label());
+    for (Entrant entrant : row.entrants()) {
+      process(entrant).send(request(Request.OPEN, row, entrant));
+    }
+    // Receive every response even after a failure, or it would be taken for a later one.
+    List<IOException> failures = new ArrayList<>();
+    for (Entrant entrant : row.entrants()) {
+      try {
+        process(entrant).receive();
+      } catch (IOException e) {
+        failures.add(e);
       }
-      case CLIENTS -> Pipeline.measureClients(text, options.backlog(), data, meter);
-      case EVENTS -> EventStoreRow.measure(options.records().get(0), data, meter);
+    }
+    if (!failures.isEmpty()) {
+      throw failures.get(0);
+    }
+  }
+
+  @Override
+  public Turn take(Row row, Entrant entrant) throws IOException, InterruptedException {
+    // Otherwise the kernel would write one contender's dirty pages during another's turn.
+    new ProcessBuilder("sync", "--file-system", data.toString()).inheritIO().start().waitFor();
+    Turn turn =
+        new Gson().fromJson(process(entrant).ask(request(Request.TURN, row, entrant)), Turn.class);
+    Figure figure = row.figures().get(row.figures().size() - 1);
+    say.accept(
+        String.format(
+            Locale.ROOT,
+            "  %s, %s: %,.2f %s, %.1f CPU us, JIT %.2f cores, %.0f%% idle",
+            row.label(),
+            entrant.title(),
+            figure.of(turn),
+            figure.unit(),
+            Figure.CPU.of(turn),
+            turn.compilerCores(),
+            100 * turn.idleShare()));
+    return turn;
+  }
+
+  private String request(Request request, Row row, Entrant entrant) {
+    long records = Math.max(1, (long) row.records() * options.scalePercent() / 100);
+    return "%s %s %s %s".formatted(request, row, entrant, records);
+  }
+
+  private ContenderProcess process(Entrant entrant) {
+    return Objects.requireNonNull(running.get(entrant.kind()));
+  }
+
+  private void sayResult(Series series) {
+    if (series.failure() != null) {
+      say.accept("  %s: %s".formatted(series.row().label(), series.failure()));
+    }
+  }
+
+  private void closeLoads() {
+    for (ContenderProcess contender : running.values()) {
+      try {
+        contender.ask("" + Request.CLOSE);
+      } catch (IOException e) {
+        say.accept("cannot close the loads: " + e.getMessage());
+      }
     }
   }
 }

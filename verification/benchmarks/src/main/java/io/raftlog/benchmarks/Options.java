@@ -1,8 +1,6 @@
 package io.raftlog.benchmarks;
 
-import io.raftlog.benchmarks.comparison.Row;
-import io.raftlog.benchmarks.comparison.Session;
-import io.raftlog.benchmarks.comparison.Setup;
+import io.raftlog.benchmarks.comparison.Section;
 import io.raftlog.benchmarks.contender.ContenderKind;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,32 +17,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of the command line, with their defaults.
  *
- * @param workloads {@code --workloads}: the workloads to measure; default: {@code comparison}, or
- *     all other workloads if {@code --kills} is given
- * @param contenders {@code --contenders}: the contenders, in the order in which they run; default:
- *     all, but {@code comparison} then runs only the contenders that are published
- * @param payloadBytes {@code --payload}: the size of the random records in the append rows of
- *     {@code comparison}, in bytes; default: 1024, the only size that the published method
- *     describes
- * @param rounds {@code --rounds}: how many times each workload except {@code comparison} is run;
- *     default: 3
+ * @param workloads {@code --workloads}: the workloads to measure; default: {@code comparison}
+ * @param sections {@code --sections}: the sections of {@code comparison}, in the order in which
+ *     they run; default: all
+ * @param scalePercent {@code --scale}: the number of records in each turn of {@code comparison}, as
+ *     a percentage of the row's own number; default: 100
+ * @param contenders {@code --contenders}: the contenders of {@code failover}; default: all
+ * @param rounds {@code --rounds}: the rounds in each of the two runs of {@code comparison}, and how
+ *     many times each other workload is run; default: 3
  * @param warmUp {@code --warmup}: seconds of load before the first measurement in a JVM; default:
  *     40, which two slow cores need to compile the hot code. For {@code comparison}, the longest
- *     warm-up of a row; default: 600
- * @param duration {@code --seconds}: seconds of each measurement; default: 10
+ *     warm-up of each entrant in each row; default: 90
+ * @param duration {@code --seconds}: seconds of each measurement, except in {@code comparison};
+ *     default: 10
  * @param kills {@code --kills}: how many times a leader is killed in each round; default: 20
- * @param records {@code --records}: numbers of records in the log of {@code recovery}; the first is
- *     also the number of events that the event store rows begin with; default: 1000000, 10000000
- * @param rows {@code --rows}: the rows of {@code comparison}; default: all
- * @param budget {@code --budget}: the minutes that {@code comparison} may take; default: 70. A JVM
- *     that hangs is stopped 150 s after its share of that time has ended
- * @param backlog {@code --backlog}: records in the largest backlog of {@code comparison}; default:
- *     600000. The other backlogs have their own sizes, which this option can only reduce
+ * @param records {@code --records}: numbers of records in the log of {@code recovery}; default:
+ *     1000000, 10000000
  * @param text {@code --text}: a file whose lines supply the text records; default: generated lines
  * @param data {@code --data}: the directory for the replicas' data, which must be on a real disk;
  *     default: {@code target/benchmarks/data}
- * @param report {@code --report}: the folder for the results, the pages and their plots; default:
- *     {@code docs/evidence} if there are no arguments, otherwise {@code target/benchmarks}
+ * @param report {@code --report}: the folder for the results and the pages; default: {@code
+ *     docs/evidence} if there are no arguments, otherwise {@code target/benchmarks}
+ * @param readme the project's README if the report goes to {@code docs/evidence}, otherwise null
  * @param from {@code --from}: the results file of an earlier run, to write only the report; nothing
  *     is measured then
  * @param adds {@code --add}: whether to keep the results of the last run, and add to them; default:
@@ -53,19 +47,18 @@ import org.jspecify.annotations.Nullable;
  */
 record Options(
     List<Workload> workloads,
+    List<Section> sections,
+    int scalePercent,
     List<ContenderKind> contenders,
-    int payloadBytes,
     int rounds,
     Duration warmUp,
     Duration duration,
     int kills,
     List<Integer> records,
-    List<Row> rows,
-    Duration budget,
-    int backlog,
     @Nullable Path text,
     Path data,
     Path report,
+    @Nullable Path readme,
     @Nullable Path from,
     boolean adds,
     List<String> arguments) {
@@ -76,15 +69,12 @@ record Options(
    */
   private static final int MAX_KILLS = 200;
 
-  private static final int MAX_PAYLOAD_BYTES = 1 << 20;
-
   /** Checks the values. */
   Options {
     workloads = List.copyOf(workloads);
     contenders = List.copyOf(contenders);
-    require(
-        payloadBytes >= Long.BYTES && payloadBytes <= MAX_PAYLOAD_BYTES,
-        "--payload must be from 8 to " + MAX_PAYLOAD_BYTES + ", but was " + payloadBytes);
+    sections = sections.stream().distinct().toList();
+    require(scalePercent >= 1, "--scale must be at least 1, but was " + scalePercent);
     require(rounds >= 1, "--rounds must be at least 1, is " + rounds);
     records = List.copyOf(records);
     require(records.stream().allMatch(r -> r >= 1), "--records must be at least 1, is " + records);
@@ -92,8 +82,6 @@ record Options(
         kills >= 1 && kills <= MAX_KILLS,
         "--kills must be from 1 to " + MAX_KILLS + ", is " + kills);
     require(duration.toSeconds() >= 1, "--seconds must be at least 1, is " + duration.toSeconds());
-    require(budget.toMinutes() >= 1, "--budget must be at least 1, but was " + budget.toMinutes());
-    require(backlog >= 100, "--backlog must be at least 100, but was " + backlog);
     require(!warmUp.isNegative(), "--warmup must not be negative, is " + warmUp.toSeconds());
   }
 
@@ -108,21 +96,6 @@ record Options(
       words.set(option + 1, String.valueOf(text.getFileName()));
     }
     return String.join(" ", words);
-  }
-
-  /** Returns the command line for a worker JVM, which resolves no relative paths. */
-  List<String> workerArguments() {
-    List<String> words = new ArrayList<>(arguments);
-    if (text != null) {
-      words.addAll(List.of("--text", text.toAbsolutePath().toString()));
-    }
-    return words;
-  }
-
-  /** Returns the sessions of the workload {@code comparison}, in the order in which they run. */
-  List<Session> sessions() {
-    return Session.plan(
-        rows, arguments.contains("--contenders") ? setup -> contenders : Setup::defaults);
   }
 
   private static <E extends Enum<E>> E constant(String option, E[] all, String value) {
@@ -159,7 +132,10 @@ record Options(
       require(i + 1 < arguments.size(), arguments.get(i) + " needs a value");
       given.values().put(arguments.get(i), arguments.get(i + 1));
     }
-    Path report = arguments.isEmpty() ? sources.resolve("docs/evidence") : target;
+    Path published = sources.resolve("docs/evidence");
+    Path report =
+        given.take(
+            "--report", arguments.isEmpty() ? published : target, (o, v) -> sources.resolve(v));
     String from = given.values().remove("--from");
     String text = given.values().remove("--text");
     List<Workload> workloads = workloads(given);
@@ -168,19 +144,21 @@ record Options(
         new Options(
             workloads,
             given.list(
+                "--sections",
+                List.of(Section.values()),
+                (o, v) -> constant(o, Section.values(), v)),
+            given.number("--scale", 100),
+            given.list(
                 "--contenders", List.of(ContenderKind.values()), (o, v) -> ContenderKind.of(v)),
-            given.number("--payload", 1024),
             given.number("--rounds", 3),
-            Duration.ofSeconds(given.number("--warmup", compares ? 600 : 40)),
+            Duration.ofSeconds(given.number("--warmup", compares ? 90 : 40)),
             Duration.ofSeconds(given.number("--seconds", 10)),
             given.number("--kills", 20),
             given.list("--records", List.of(1_000_000, 10_000_000), Options::number),
-            given.list("--rows", List.of(Row.values()), (o, v) -> constant(o, Row.values(), v)),
-            Duration.ofMinutes(given.number("--budget", 70)),
-            given.number("--backlog", 600_000),
             text == null ? null : sources.resolve(text),
             given.take("--data", target.resolve("data"), (o, v) -> Path.of(v)),
-            given.take("--report", report, (o, v) -> Path.of(v)),
+            report,
+            report.normalize().equals(published.normalize()) ? sources.resolve("README.md") : null,
             from == null ? null : Path.of(from),
             given.take("--add", false, Options::yesOrNo),
             arguments);
@@ -196,10 +174,7 @@ record Options(
     if (given.values().remove("--workloads", "all")) {
       return others;
     }
-    return given.list(
-        "--workloads",
-        given.values().containsKey("--kills") ? others : List.of(Workload.COMPARISON),
-        (o, v) -> Workload.of(v));
+    return given.list("--workloads", List.of(Workload.COMPARISON), (o, v) -> Workload.of(v));
   }
 
   private static int number(String option, String value) {

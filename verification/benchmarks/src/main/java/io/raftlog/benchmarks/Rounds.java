@@ -7,7 +7,6 @@ import io.raftlog.benchmarks.failover.FailoverRun;
 import io.raftlog.benchmarks.failover.ReplicaMain;
 import io.raftlog.benchmarks.footprint.Footprint;
 import io.raftlog.benchmarks.footprint.FootprintMain;
-import io.raftlog.benchmarks.load.Flags;
 import io.raftlog.benchmarks.report.Results;
 import io.raftlog.benchmarks.scenario.Observation;
 import java.io.IOException;
@@ -23,10 +22,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /**
- * Runs all requested measurements, round by round. Each round measures every combination of
- * settings with one contender after another. Drift in the machine's speed therefore affects all
- * contenders alike. The workload {@code comparison} runs only once, before the rounds. Used by one
- * thread.
+ * Runs the workload {@code comparison} once, and then the other workloads round by round. Used by
+ * one thread.
  */
 final class Rounds {
   /** Time limit for everything except the load: starting, filling, closing and reading back. */
@@ -50,46 +47,43 @@ final class Rounds {
 
   void run(int firstRound) throws IOException, InterruptedException {
     if (options.workloads().contains(Workload.COMPARISON)) {
-      new Comparison(options, jvm, folder, results, this::say).run();
+      new Comparison(options, jvm, folder, this::say)
+          .run(
+              lines -> {
+                Results.append(results, lines);
+                BenchMain.report(options, results);
+              });
     }
     for (int round = firstRound; round < firstRound + options.rounds(); round++) {
       for (Workload workload : options.workloads()) {
         switch (workload) {
           case COMPARISON -> {}
           case FAILOVER -> runFailovers(round);
-          case FOOTPRINT -> runFootprints(round);
+          case FOOTPRINT -> runFootprint(round);
           default -> runScenario(workload, round);
         }
       }
     }
   }
 
-  private void runFootprints(int round) throws IOException, InterruptedException {
-    for (ContenderKind kind :
-        options.contenders().stream().filter(Footprint.KINDS::contains).toList()) {
-      say("round %d: %s in three processes".formatted(round, kind.label()));
-      String name = "footprint-" + kind.label() + "-" + round;
-      Path data = fresh(name);
-      try {
-        Map<String, Double> figures =
-            Footprint.measure(
-                kind,
-                data,
-                options.warmUp(),
-                arguments ->
-                    jvm.start(kind, FootprintMain.class, arguments, folder.resolve(name + ".log")));
-        Results.append(
-            results,
-            List.of(
-                Results.line(
-                    new Observation(Workload.FOOTPRINT.label(), round, kind.label(), figures))));
-        say("  " + figures);
-      } catch (IOException e) {
-        fail(
-            new Results.Failure(Workload.FOOTPRINT.label(), kind.label(), round, "", e.toString()));
-      } finally {
-        Directories.delete(data);
-      }
+  private void runFootprint(int round) throws IOException, InterruptedException {
+    say("round %d: footprint".formatted(round));
+    String workload = Workload.FOOTPRINT.label();
+    Path data = fresh(workload + "-" + round);
+    Path log = folder.resolve(workload + "-" + round + ".log");
+    try {
+      Map<String, Double> figures =
+          Footprint.measure(
+              data,
+              options.warmUp(),
+              arguments -> jvm.start(ContenderKind.RAFTLOG, FootprintMain.class, arguments, log));
+      Results.append(
+          results, List.of(Results.line(new Observation(workload, round, "raftlog", figures))));
+      say("  " + figures);
+    } catch (IOException e) {
+      fail(new Results.Failure(workload, "raftlog", round, "", e.toString()));
+    } finally {
+      Directories.delete(data);
     }
   }
 
@@ -151,12 +145,11 @@ final class Rounds {
       throws IOException, InterruptedException {
     Path data = fresh(name);
     List<String> all = new ArrayList<>();
-    all.addAll(
-        List.of(WorkerMain.SCENARIO, results.toString(), data.toString(), String.valueOf(round)));
+    all.addAll(List.of(results.toString(), data.toString(), String.valueOf(round)));
     all.addAll(arguments);
     Path output = folder.resolve(name + ".log");
     try {
-      return jvm.run(Optional.empty(), Flags.TUNED, all, output, limit(), text -> say("  " + text));
+      return jvm.run(all, output, limit());
     } finally {
       Directories.delete(data);
     }

@@ -1,5 +1,6 @@
 package io.raftlog.benchmarks;
 
+import io.raftlog.benchmarks.scenario.CostsScenario;
 import io.raftlog.benchmarks.scenario.ErasureScenario;
 import io.raftlog.benchmarks.scenario.EventsScenario;
 import io.raftlog.benchmarks.scenario.RecoveryScenario;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
 
 /** The workloads, in the order in which they run. */
 enum Workload {
-  /** The published comparison of raftlog with similar systems, which has only warm figures. */
+  /** The published comparison of raftlog with similar systems. */
   COMPARISON,
   /**
    * The failover time after the leader's process is killed, for contenders whose replicas can run
@@ -20,8 +21,11 @@ enum Workload {
    */
   FAILOVER,
 
-  /** The startup time, memory and idle CPU time of three processes, for raftlog and Kafka. */
+  /** The startup time, memory and idle CPU time of three raftlog processes. */
   FOOTPRINT,
+
+  /** The CPU time and allocations of many consumer groups, and of many idle logs. */
+  COSTS,
 
   /** A log of single-record entries is copied, indexed, backed up and restored. */
   RECOVERY,
@@ -36,6 +40,7 @@ enum Workload {
   Optional<Scenario> scenario() {
     return switch (this) {
       case COMPARISON, FAILOVER, FOOTPRINT -> Optional.empty();
+      case COSTS -> Optional.of(new CostsScenario());
       case RECOVERY -> Optional.of(new RecoveryScenario());
       case EVENTS -> Optional.of(new EventsScenario());
       case ERASURE -> Optional.of(new ErasureScenario());

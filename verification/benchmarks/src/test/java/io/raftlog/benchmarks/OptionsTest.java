@@ -3,9 +3,7 @@ package io.raftlog.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.raftlog.benchmarks.comparison.Row;
-import io.raftlog.benchmarks.comparison.Session;
-import io.raftlog.benchmarks.comparison.Setup;
+import io.raftlog.benchmarks.comparison.Section;
 import io.raftlog.benchmarks.contender.ContenderKind;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,30 +19,15 @@ class OptionsTest {
     Options options = parse();
 
     assertThat(options.workloads()).containsExactly(Workload.COMPARISON);
-    assertThat(options.sessions())
-        .map(Session::label)
-        .containsExactly(
-            "appends-raftlog",
-            "appends-jgroups",
-            "appends-kafka-tuned-flush",
-            "appends-kafka-tuned",
-            "embedded-raftlog",
-            "clients-raftlog",
-            "clients-kafka-kafka-flush",
-            "events-raftlog-postgresql");
+    assertThat(options.sections()).containsExactly(Section.values());
     assertThat(options.report()).isEqualTo(SOURCES.resolve("docs/evidence"));
   }
 
   @Test
-  void shouldRunOnlyTheChosenRowsThatAContenderSupports() {
-    Options options =
-        parse("--rows", "backlog-8,single,events", "--contenders", "jgroups,kafka-flush");
-
-    assertThat(options.sessions())
-        .containsExactly(
-            new Session(Setup.APPENDS, List.of(ContenderKind.JGROUPS), List.of(Row.SINGLE)),
-            new Session(Setup.APPENDS, List.of(ContenderKind.KAFKA_FLUSH), List.of(Row.SINGLE)),
-            new Session(Setup.CLIENTS, List.of(ContenderKind.KAFKA_FLUSH), List.of(Row.BACKLOG_8)));
+  void shouldUpdateTheReadmeOnlyWithThePublishedReport() {
+    assertThat(parse("--report", "docs/evidence/").readme())
+        .isEqualTo(SOURCES.resolve("README.md"));
+    assertThat(parse("--sections", "reads").readme()).isNull();
   }
 
   @Test
@@ -61,8 +44,7 @@ class OptionsTest {
 
     assertThat(options.workloads())
         .hasSize(Workload.values().length - 1)
-        .doesNotContain(Workload.COMPARISON)
-        .isEqualTo(parse("--kills", "20").workloads());
+        .doesNotContain(Workload.COMPARISON);
     assertThat(options.warmUp()).isEqualTo(Duration.ofSeconds(40));
     assertThat(options.kills()).isEqualTo(20);
     assertThat(options.records()).containsExactly(1_000_000, 10_000_000);
@@ -70,24 +52,12 @@ class OptionsTest {
   }
 
   @Test
-  void shouldParseTheOptionsOfAnAppendRun() {
+  void shouldParseTheOptionsOfTheComparison() {
     Options options =
-        parse(
-            "--contenders",
-            "raftlog",
-            "--payload",
-            "100",
-            "--seconds",
-            "5",
-            "--warmup",
-            "0",
-            "--rounds",
-            "2");
+        parse("--sections", "reads,appends", "--scale", "50", "--warmup", "0", "--rounds", "2");
 
-    assertThat(options.contenders()).containsExactly(ContenderKind.RAFTLOG);
-    assertThat(options.workloads()).containsExactly(Workload.COMPARISON);
-    assertThat(options.payloadBytes()).isEqualTo(100);
-    assertThat(options.duration()).isEqualTo(Duration.ofSeconds(5));
+    assertThat(options.sections()).containsExactly(Section.READS, Section.APPENDS);
+    assertThat(options.scalePercent()).isEqualTo(50);
     assertThat(options.warmUp()).isZero();
     assertThat(options.rounds()).isEqualTo(2);
     assertThat(options.report()).isEqualTo(TARGET);
@@ -103,8 +73,8 @@ class OptionsTest {
   @Test
   void shouldExplainInvalidArguments() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> parse("--payload", "7"))
-        .withMessageContaining("--payload must be from 8");
+        .isThrownBy(() -> parse("--sections", "all"))
+        .withMessageContaining("appends, clients");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> parse("--speed", "9"))
         .withMessageContaining("--speed");

@@ -1,113 +1,118 @@
 package io.raftlog.benchmarks.comparison;
 
-import io.raftlog.benchmarks.contender.Contender.Description;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All periods of one contender under one load. The last three periods are the measurement, and the
- * earlier periods are its warm-up.
+ * The measured turns of one row, and the rules that decide which of its figures are published.
+ * Figures exist only if the row has not failed.
  *
  * @param row the load
- * @param contender the contender's label
- * @param description the contender's version and settings; null if the report does not list them
- * @param periods the periods in the order in which they ran
+ * @param runs the rounds of each run; a round has one turn of each entrant
  * @param failure what went wrong; null if nothing did
  */
-public record Series(
-    Row row,
-    String contender,
-    @Nullable Description description,
-    List<Period> periods,
-    @Nullable String failure) {
-  static final int MEASURED_PERIODS = 3;
+public record Series(Row row, List<List<Map<Entrant, Turn>>> runs, @Nullable String failure) {
+  /** Two ratios agree if the larger is at most this multiple of the smaller. */
+  private static final double AGREEMENT = 1.1;
 
-  private static final double MINUTE_SECONDS = 60;
+  /** With fewer idle cores, a latency mostly measures the wait for a core. */
+  private static final double MIN_IDLE_SHARE = 0.25;
 
-  /** The share by which the handled records may differ from a row's fixed rate. */
-  private static final double RATE_TOLERANCE = 0.02;
-
-  /** A group whose median latency stays above this has not caught up with its schedule. */
-  private static final double MAX_LAG_MILLIS = 1_000;
-
-  /** Makes the list unmodifiable. */
-  public Series {
-    periods = List.copyOf(periods);
+  static Series empty(Row row) {
+    return new Series(row, List.of(), null);
   }
 
-  /** Returns a copy that the report refuses because of a failure. */
-  public Series failed(String cause) {
-    return new Series(row, contender, description, periods, cause);
+  Series with(List<Map<Entrant, Turn>> run) {
+    return new Series(row, Stream.concat(runs.stream(), Stream.of(run)).toList(), failure);
   }
 
-  /** The periods from which the figures are computed. */
-  public List<Period> measured() {
-    return periods.subList(Math.max(0, periods.size() - MEASURED_PERIODS), periods.size());
+  Series failed(String cause) {
+    return new Series(row, runs, cause);
   }
 
-  /** The duration of the periods before the measurement. */
-  public double warmUpSeconds() {
-    return Period.totalSeconds(periods) - Period.totalSeconds(measured());
+  /** Returns the median of an entrant's turns in all runs. */
+  public double median(Entrant entrant, Figure figure) {
+    return medianOfTurns(entrant, figure::of);
   }
 
-  /** The periods of the first minute; empty if the series is shorter, or has failed. */
-  public List<Period> firstMinute() {
-    for (int end = 1; end <= periods.size() && failure == null; end++) {
-      if (Period.totalSeconds(periods.subList(0, end)) >= MINUTE_SECONDS) {
-        return periods.subList(0, end);
-      }
+  /** Returns why an entrant's figure must not be published; empty if it may be. */
+  public Optional<String> doubt(Entrant entrant, Figure figure) {
+    double records = medianOfTurns(entrant, Turn::records);
+    if (row.isDrain() && records < Row.MIN_DRAINED_RECORDS) {
+      return reason("a drain had only %,.0f records", records);
     }
-    return List.of();
-  }
-
-  /**
-   * Whether the measured periods fail to keep the row's fixed rate. A higher rate means that the
-   * group was catching up with a backlog from the warm-up. At the peak of such a backlog the rate
-   * is right, so the lag counts too.
-   */
-  boolean missesItsRate() {
-    return row.perSecond() > 0
-        && (Math.abs(measuredRate() / row.perSecond() - 1) > RATE_TOLERANCE
-            || lagMillis() > MAX_LAG_MILLIS);
-  }
-
-  /** Returns the lowest median latency of the measured periods, which one stall does not raise. */
-  private double lagMillis() {
-    return measured().stream()
-        .mapToDouble(period -> period.figures().getOrDefault(Row.P50, 0.0))
-        .min()
-        .orElse(0);
-  }
-
-  private double measuredRate() {
-    return measured().stream()
-            .mapToDouble(period -> period.figures().getOrDefault(Row.RATE, 0.0) * period.seconds())
-            .sum()
-        / Period.totalSeconds(measured());
-  }
-
-  /** Returns why the figures must not be published; empty if they may be. */
-  public Optional<String> refusal() {
-    if (failure != null) {
-      return Optional.of("failed: " + failure);
+    double compiler = medianOfTurns(entrant, Turn::compilerCores);
+    if (compiler >= Turn.WARM_COMPILER_CORES) {
+      return reason("the JIT compiler still used %.2f cores for %s", compiler, entrant.title());
     }
-    if (missesItsRate()) {
-      return Optional.of(
-          String.format(
-              Locale.ROOT,
-              "missed its rate: the group handled %,.0f records/s, %,.0f ms behind",
-              measuredRate(),
-              lagMillis()));
+    double idle = medianOfTurns(entrant, Turn::idleShare);
+    if (figure.isLatency() && idle < MIN_IDLE_SHARE) {
+      return reason("only %.0f%% of the cores were idle for %s", 100 * idle, entrant.title());
     }
-    return row.isIdle() || Period.areWarm(measured())
-        ? Optional.empty()
-        : Optional.of(
-            String.format(
-                Locale.ROOT,
-                "not warm: the JIT compilers used %.0f%% of the CPU time after a warm-up of %.0f s",
-                100 * Period.compilerShare(measured()),
-                warmUpSeconds()));
+    return Optional.empty();
+  }
+
+  private static Optional<String> reason(String format, Object... values) {
+    return Optional.of(String.format(Locale.ROOT, format, values));
+  }
+
+  /** Returns raftlog's figure divided by a rival's in the same round: the median of all rounds. */
+  public double ratio(Entrant rival, Figure figure) {
+    return ratioIn(runs.stream().flatMap(List::stream), rival, figure);
+  }
+
+  /** Returns why a ratio must not be published; empty if it may be. */
+  public Optional<String> ratioDoubt(Entrant rival, Figure figure) {
+    var ratios = ratiosOfRuns(rival, figure).summaryStatistics();
+    double spread = ratios.getMax() / ratios.getMin();
+    return doubtOfEither(rival, figure)
+        .or(
+            () ->
+                spread <= AGREEMENT
+                    ? Optional.empty()
+                    : reason("the two runs differ by %.0f%%", Math.ceil(100 * (spread - 1))));
+  }
+
+  /** Whether a rival is over 10% better in both runs, even if they disagree on the ratio. */
+  public boolean isLedBy(Entrant rival, Figure figure) {
+    return doubtOfEither(rival, figure).isEmpty()
+        && ratiosOfRuns(rival, figure)
+            .allMatch(ratio -> (figure == Figure.RATE ? 1 / ratio : ratio) > AGREEMENT);
+  }
+
+  /** Returns the median ratio of each run. */
+  public DoubleStream ratiosOfRuns(Entrant rival, Figure figure) {
+    return runs.stream().mapToDouble(run -> ratioIn(run.stream(), rival, figure));
+  }
+
+  private Optional<String> doubtOfEither(Entrant rival, Figure figure) {
+    return doubt(Entrant.RAFTLOG, figure).or(() -> doubt(rival, figure));
+  }
+
+  private static double ratioIn(Stream<Map<Entrant, Turn>> rounds, Entrant rival, Figure figure) {
+    return medianOf(
+        rounds.mapToDouble(
+            round -> figure.of(turn(round, Entrant.RAFTLOG)) / figure.of(turn(round, rival))));
+  }
+
+  private double medianOfTurns(Entrant entrant, ToDoubleFunction<Turn> value) {
+    return medianOf(
+        runs.stream().flatMap(List::stream).map(round -> turn(round, entrant)).mapToDouble(value));
+  }
+
+  private static Turn turn(Map<Entrant, Turn> round, Entrant entrant) {
+    return Objects.requireNonNull(round.get(entrant));
+  }
+
+  private static double medianOf(DoubleStream values) {
+    double[] sorted = values.sorted().toArray();
+    return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
   }
 }

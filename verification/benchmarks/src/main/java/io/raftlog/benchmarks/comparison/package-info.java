@@ -1,6 +1,6 @@
 /**
- * The rows of the published comparison, and the rule that decides when a figure is warm. Start at
- * {@code Row} and {@code Series}.
+ * The rows of the published comparison. {@code Turns} measures them, and {@code Series} decides
+ * which figures are published.
  */
 @NullMarked
 package io.raftlog.benchmarks.comparison;

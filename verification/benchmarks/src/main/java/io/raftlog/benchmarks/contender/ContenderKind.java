@@ -1,5 +1,6 @@
 package io.raftlog.benchmarks.contender;
 
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
@@ -7,34 +8,18 @@ import java.util.stream.Collectors;
 
 /** The contenders, in the order of reports. */
 public enum ContenderKind {
-  /** raftlog. */
   RAFTLOG,
-  /** raftlog, used through a client that is connected to the leader. */
-  RAFTLOG_CLIENT,
-  /** raftlog, used through a client that is connected to a follower. */
-  RAFTLOG_CLIENT_FOLLOWER,
-  /** jgroups-raft. */
   JGROUPS,
-  /** Kafka with its default flush and batch settings. It acknowledges before it syncs. */
   KAFKA,
-  /** Kafka with a flush for each write. */
-  KAFKA_FLUSH,
-  /** Kafka with large batches and {@code linger.ms=0}. It acknowledges before it syncs. */
-  KAFKA_TUNED,
-  /** Like {@link #KAFKA_TUNED}, with a flush for each write. */
-  KAFKA_TUNED_FLUSH;
+  POSTGRESQL;
 
-  /** Creates a contender, which is not started. */
-  public Contender create() {
+  /** Starts this contender for the comparison, with its data in an empty directory. Blocks. */
+  public Contender start(Path directory) throws Exception {
     return switch (this) {
-      case RAFTLOG -> new RaftLogContender();
-      case RAFTLOG_CLIENT, RAFTLOG_CLIENT_FOLLOWER ->
-          new RaftLogClientContender(this == RAFTLOG_CLIENT);
-      case JGROUPS -> new JGroupsContender();
-      case KAFKA, KAFKA_FLUSH, KAFKA_TUNED, KAFKA_TUNED_FLUSH ->
-          new KafkaContender(
-              this == KAFKA_TUNED || this == KAFKA_TUNED_FLUSH,
-              this == KAFKA_FLUSH || this == KAFKA_TUNED_FLUSH);
+      case RAFTLOG -> new RaftLogContender(directory);
+      case JGROUPS -> new JGroupsContender(directory);
+      case KAFKA -> new KafkaContender(directory);
+      case POSTGRESQL -> new PostgresContender(directory);
     };
   }
 
@@ -46,13 +31,7 @@ public enum ContenderKind {
     return switch (this) {
       case RAFTLOG -> Optional.of((seat, applied) -> RaftLogReplica.start(seat));
       case JGROUPS -> Optional.of(JGroupsReplica::start);
-      case RAFTLOG_CLIENT,
-          RAFTLOG_CLIENT_FOLLOWER,
-          KAFKA,
-          KAFKA_FLUSH,
-          KAFKA_TUNED,
-          KAFKA_TUNED_FLUSH ->
-          Optional.empty();
+      case KAFKA, POSTGRESQL -> Optional.empty();
     };
   }
 
@@ -61,15 +40,12 @@ public enum ContenderKind {
    * path. Empty if the contender works with the class path of this module.
    */
   public Optional<String> classPathFolder() {
-    return switch (this) {
-      case RAFTLOG, RAFTLOG_CLIENT, RAFTLOG_CLIENT_FOLLOWER, JGROUPS -> Optional.empty();
-      case KAFKA, KAFKA_FLUSH, KAFKA_TUNED, KAFKA_TUNED_FLUSH -> Optional.of("kafka");
-    };
+    return this == KAFKA ? Optional.of("kafka") : Optional.empty();
   }
 
   /** The name on the command line. */
   public String label() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return name().toLowerCase(Locale.ROOT);
   }
 
   /**

@@ -64,12 +64,10 @@ final class KafkaBroker {
         IntStream.range(0, Contender.REPLICAS)
             .mapToObj(i -> i + "@" + address(seat, Contender.REPLICAS + i))
             .collect(Collectors.joining(",")));
-    // Skip the controlled shutdown: all brokers stop together, so none could take over leadership.
-    properties.setProperty("controlled.shutdown.enable", "false");
     return properties;
   }
 
-  static String address(Seat seat, int port) {
+  private static String address(Seat seat, int port) {
     return FreePorts.HOST + ":" + seat.ports().get(port);
   }
 
@@ -78,22 +76,14 @@ final class KafkaBroker {
    * registered this broker.
    */
   CompletableFuture<?> start() {
-    return call("startup");
-  }
-
-  CompletableFuture<?> stop() {
-    return call("shutdown");
-  }
-
-  private CompletableFuture<?> call(String method) {
     return CompletableFuture.runAsync(
         () -> {
           try {
-            server.getClass().getMethod(method).invoke(server);
+            server.getClass().getMethod("startup").invoke(server);
           } catch (ReflectiveOperationException e) {
             throw new CompletionException(e);
           }
         },
-        task -> new Thread(task, "kafka-" + method).start());
+        task -> new Thread(task, "kafka-startup").start());
   }
 }

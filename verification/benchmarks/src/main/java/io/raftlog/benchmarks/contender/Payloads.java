@@ -13,6 +13,9 @@ import java.util.Random;
  * Immutable.
  */
 public final class Payloads {
+  /** The size of a small record in the comparison. */
+  public static final int SMALL_BYTES = 100;
+
   private static final int POOL_BYTES = 1 << 20;
   private static final long SEED = 42;
 
@@ -79,9 +82,9 @@ public final class Payloads {
     return payloadBytes;
   }
 
-  /** Whether the payloads are lines of text. */
-  public boolean isText() {
-    return starts.length > 0;
+  /** Returns the number of the record whose payload starts at the buffer's position. */
+  public static long numberOf(ByteBuffer payload) {
+    return payload.getLong(payload.position());
   }
 
   /** Makes the payload of a record. */
@@ -110,20 +113,6 @@ public final class Payloads {
             offset + Long.BYTES,
             offset + length(number));
     return same ? number : -1;
-  }
-
-  /**
-   * Returns the number of the record with this payload, or -1 if none of the generators produced
-   * it.
-   */
-  static long verify(List<Payloads> makers, byte[] payload) {
-    for (Payloads maker : makers) {
-      long number = maker.verify(payload);
-      if (number >= 0) {
-        return number;
-      }
-    }
-    return -1;
   }
 
   private int offset(long number) {

@@ -8,7 +8,6 @@ import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
-import io.raftlog.harness.FreePorts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -76,22 +75,13 @@ final class RaftLogReplica implements Replica {
    * Registers the producer on the first call. Later calls return the same future, or retry if it
    * has failed.
    */
-  CompletableFuture<Producer> register() {
+  private CompletableFuture<Producer> register() {
     CompletableFuture<Producer> asked = registration;
     if (asked == null || asked.isCompletedExceptionally()) {
       asked = log.producer(producerId).whenComplete((handle, failure) -> producer = handle);
       registration = asked;
     }
     return asked;
-  }
-
-  RaftLogNode node() {
-    return node;
-  }
-
-  /** Opens a port for clients, and returns its address. */
-  String serveClients() {
-    return RaftLogNodes.serveClients(node, FreePorts.HOST + ":0");
   }
 
   @Override
@@ -101,22 +91,17 @@ final class RaftLogReplica implements Replica {
 
   @Override
   public SeenNumbers seen(Payloads payloads) {
-    return seen(List.of(payloads));
-  }
-
-  /** Reads all logs of the node. */
-  SeenNumbers seen(List<Payloads> payloads) {
     SeenNumbers seen = new SeenNumbers();
     node.logs().forEach(name -> read(node.log(name), payloads, seen));
     return seen;
   }
 
-  private static void read(RaftLog log, List<Payloads> payloads, SeenNumbers seen) {
+  private static void read(RaftLog log, Payloads payloads, SeenNumbers seen) {
     long offset = log.status().startOffset();
     while (true) {
       ReadResult result = log.read(offset, ReadOptions.DEFAULT.withMaxRecords(READ_RECORDS)).join();
       for (LogRecord record : result.records()) {
-        seen.add(Payloads.verify(payloads, record.payloadBytes()));
+        seen.add(payloads.verify(record.payloadBytes()));
       }
       offset = result.nextOffset();
       if (result.records().isEmpty()) {

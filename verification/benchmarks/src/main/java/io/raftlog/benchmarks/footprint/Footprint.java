@@ -1,7 +1,6 @@
 package io.raftlog.benchmarks.footprint;
 
 import io.raftlog.benchmarks.contender.Contender;
-import io.raftlog.benchmarks.contender.ContenderKind;
 import io.raftlog.benchmarks.failover.Failover;
 import io.raftlog.benchmarks.footprint.FootprintMain.Request;
 import io.raftlog.harness.FreePorts;
@@ -12,33 +11,28 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures the resource use of a replica, by running three replicas in separate processes. The
- * first process also generates the load, so memory, threads and idle CPU time are averaged over the
- * other two. Requires Linux.
+ * Measures the resource use of a raftlog member, by running three replicas in separate processes.
+ * The first process also generates the load, so memory, threads and idle CPU time are averaged over
+ * the other two. Requires Linux.
  */
 public final class Footprint {
-  /** The contenders that implement {@link Contender#startOne}, with their default settings. */
-  public static final Set<ContenderKind> KINDS = Set.of(ContenderKind.RAFTLOG, ContenderKind.KAFKA);
-
   private static final Duration BESIDE_IDLE = Duration.ofMinutes(10);
 
   private Footprint() {}
 
   /** Returns figures by name. Processor time is measured in the second half of the idle time. */
   public static Map<String, Double> measure(
-      ContenderKind kind, Path directory, Duration idle, Failover.Launcher launcher)
+      Path directory, Duration idle, Failover.Launcher launcher)
       throws IOException, InterruptedException {
-    List<Integer> ports = FreePorts.find(2 * Contender.REPLICAS);
+    List<Integer> ports = FreePorts.find(Contender.REPLICAS);
     List<Process> all = new ArrayList<>();
     try {
       for (int i = 0; i < Contender.REPLICAS; i++) {
-        List<String> arguments =
-            new ArrayList<>(List.of(kind.label(), directory.toString(), String.valueOf(i)));
+        List<String> arguments = new ArrayList<>(List.of(directory.toString(), String.valueOf(i)));
         ports.forEach(port -> arguments.add(port.toString()));
         Process process = launcher.launch(arguments);
         all.add(process);

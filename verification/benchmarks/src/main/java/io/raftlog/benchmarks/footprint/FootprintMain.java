@@ -1,12 +1,13 @@
 package io.raftlog.benchmarks.footprint;
 
-import io.raftlog.benchmarks.contender.Contender;
+import io.raftlog.benchmarks.contender.AppliedNumbers;
 import io.raftlog.benchmarks.contender.ContenderKind;
 import io.raftlog.benchmarks.contender.Payloads;
+import io.raftlog.benchmarks.contender.Replica;
 import io.raftlog.benchmarks.contender.Seat;
-import io.raftlog.benchmarks.load.AppendRun;
 import io.raftlog.benchmarks.load.MemoryUse;
 import io.raftlog.benchmarks.load.ProcessCounters;
+import io.raftlog.benchmarks.load.Source;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -14,11 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one replica, and responds to each line of standard input with one number. It exits when
- * standard input closes. Arguments: {@code CONTENDER DIRECTORY REPLICA PORT...}.
+ * standard input closes. Arguments: {@code DIRECTORY REPLICA PORT...}.
  */
 public final class FootprintMain {
   /** The prefix of each response line, which distinguishes it from the contender's own output. */
@@ -38,21 +41,28 @@ public final class FootprintMain {
   private static final Payloads PAYLOADS = new Payloads(1_024);
   private static final double MIB = 1 << 20;
 
-  private FootprintMain() {}
+  private static final Duration LOAD_TIME = Duration.ofSeconds(15);
+
+  private final Seat seat;
+  private @Nullable Source source;
+
+  private FootprintMain(Seat seat) {
+    this.seat = seat;
+  }
 
   public static void main(String[] arguments) {
     try {
       Seat seat =
           new Seat(
-              Integer.parseInt(arguments[2]),
-              Arrays.stream(arguments).skip(3).map(Integer::valueOf).toList(),
-              Path.of(arguments[1]),
+              Integer.parseInt(arguments[1]),
+              Arrays.stream(arguments).skip(2).map(Integer::valueOf).toList(),
+              Path.of(arguments[0]),
               false);
-      Contender contender = ContenderKind.of(arguments[0]).create();
+      FootprintMain program = new FootprintMain(seat);
       BufferedReader in =
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
       for (String line = in.readLine(); line != null; line = in.readLine()) {
-        System.out.println(MARK + answer(Request.valueOf(line), contender, seat));
+        System.out.println(MARK + program.answer(Request.valueOf(line)));
       }
     } catch (Exception e) {
       e.printStackTrace();
@@ -61,24 +71,16 @@ public final class FootprintMain {
     Runtime.getRuntime().halt(0);
   }
 
-  private static double answer(Request request, Contender contender, Seat seat) throws Exception {
+  private double answer(Request request) throws Exception {
     return switch (request) {
       case START -> {
-        contender.startOne(seat);
+        Replica replica =
+            ContenderKind.RAFTLOG.replica().orElseThrow().start(seat, new AppliedNumbers());
+        source = new Source(PAYLOADS, (key, payload) -> replica.append(payload), 1_024);
         yield 0;
       }
-      case APPEND -> {
-        contender.awaitLeader();
-        contender.append(PAYLOADS.create(0)).get();
-        yield 0;
-      }
-      case LOAD -> {
-        try (AppendRun load = new AppendRun(contender, PAYLOADS, 1_024)) {
-          load.start();
-          load.warmUp(Duration.ofSeconds(15));
-          yield (double) load.stop().appended();
-        }
-      }
+      case APPEND -> append(Duration.ZERO);
+      case LOAD -> append(LOAD_TIME);
       case THREADS -> {
         try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
           yield (double) threads.count();
@@ -90,5 +92,16 @@ public final class FootprintMain {
               / MIB;
       case CPU_NANOS -> (double) ProcessCounters.cpuNanosWithoutCompiler();
     };
+  }
+
+  /** Appends at least one record, and returns how many records were appended so far. */
+  private double append(Duration time) throws InterruptedException {
+    Source started = Objects.requireNonNull(source, "the replica is not started");
+    long startNanos = System.nanoTime();
+    do {
+      started.send(1);
+    } while (System.nanoTime() - startNanos < time.toNanos());
+    started.flush();
+    return (double) started.sent();
   }
 }

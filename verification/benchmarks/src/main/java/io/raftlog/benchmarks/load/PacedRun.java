@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * others.
  */
 public final class PacedRun {
-  /** The highest latency that the histogram records, as in {@link AppendRun}. */
+  /** The highest latency that the histogram records. Longer latencies are capped. */
   private static final long HIGHEST_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private static final int DIGITS = 3;

@@ -1,7 +1,6 @@
 package io.raftlog.benchmarks.load;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.raftlog.benchmarks.comparison.CpuTime;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;

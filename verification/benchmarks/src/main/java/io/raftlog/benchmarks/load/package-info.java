@@ -1,6 +1,6 @@
 /**
  * Load generators that measure latency and resource use: start with {@link
- * io.raftlog.benchmarks.load.AppendRun}.
+ * io.raftlog.benchmarks.load.Load}.
  */
 @NullMarked
 package io.raftlog.benchmarks.load;

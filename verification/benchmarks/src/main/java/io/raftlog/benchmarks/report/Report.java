@@ -1,28 +1,21 @@
 package io.raftlog.benchmarks.report;
 
+import io.raftlog.benchmarks.comparison.Section;
 import io.raftlog.benchmarks.comparison.Series;
-import io.raftlog.benchmarks.contender.Contender.Description;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the report of a run. {@code benchmarks.md} is the published page, with the workload {@code
- * comparison} and any results of {@code footprint} and {@code failover}. {@code workloads.md} has
- * the other workloads, whose warm-up is not checked. A page without results is not written.
+ * comparison}. {@code workloads.md} has the other workloads, whose warm-up is not checked. A page
+ * without results is not written.
  */
 public final class Report {
-  /** The workloads that share the page of the comparison, if there is one. */
-  private static final Set<String> OF_PROCESSES = Set.of("footprint", "failover");
-
   private static final String BENCHMARKS =
       """
       # Benchmarks
@@ -33,9 +26,11 @@ public final class Report {
       All replicas and the load share [one machine](#machine-and-commands) and one disk, so use \
       the figures for comparison, not for capacity planning.
 
-      Each figure is the median of three periods after a [warm-up](method.md#periods-and-warm-up), \
-      followed by their range. The best median is bold only if its range overlaps no other.
-      raftlog always syncs a record to disk before acknowledging it; Kafka without fsync does not.\
+      The systems [take turns](method.md#turns) with the same input. A figure is the median of \
+      its turns, and a ratio is the median of raftlog's figure divided by the other's in the same \
+      round. CPU time is for each record, in all of a system's processes.
+      A figure that fails [the rules for publishing](method.md#what-is-published) is *not \
+      resolved*, and the list below its table gives the reason.\
       """;
 
   private static final String WORKLOADS =
@@ -44,7 +39,7 @@ public final class Report {
 
       Each figure is the median of its rounds, followed in some places by their range. The warm-up \
       has a fixed length, so compare figures only within one run.
-      `docs/evidence/performance.md` and `docs/evidence/method.md` describe the loads.\
+      `docs/evidence/performance.md` describes the loads.\
       """;
 
   private final Results results;
@@ -69,32 +64,29 @@ public final class Report {
   public List<Path> write(Path folder) throws IOException {
     Files.createDirectories(folder);
     List<Series> series = results.currentSeries();
-    ScenarioSection scenarios = new ScenarioSection(results.observations());
-    List<String> footprint = scenarios.footprint();
-    List<String> failover = new FailoverSection(results.failovers()).lines();
-    List<List<String>> others = new ArrayList<>();
-    List<Results.Failure> failures = new ArrayList<>(results.failures());
     List<Path> pages = new ArrayList<>();
-    if (series.isEmpty()) {
-      others.addAll(List.of(footprint, failover));
-    } else {
-      List<Results.Failure> ofProcesses =
-          failures.stream().filter(failure -> OF_PROCESSES.contains(failure.workload())).toList();
-      failures.removeAll(ofProcesses);
+    if (!series.isEmpty()) {
       begin(BENCHMARKS);
-      section(new ComparisonSection(series, folder).write());
-      sectionWithMethod(footprint, "Footprint");
-      sectionWithMethod(failover, "Failover");
+      title("## Summary");
+      lines.addAll(new Summary(results).lines());
+      for (Section section : Section.values()) {
+        section(ComparisonSection.lines(section, series));
+      }
       runs();
-      contenders(series.stream().map(one -> new Entrant(one.contender(), one.description())));
-      pages.add(end(folder.resolve("benchmarks.md"), ofProcesses));
+      section(List.of(versions()));
+      pages.add(end(folder.resolve("benchmarks.md"), List.of()));
     }
-    others.add(scenarios.lines());
-    if (!others.stream().allMatch(List::isEmpty) || !failures.isEmpty()) {
+    ScenarioSection scenarios = new ScenarioSection(results.observations());
+    List<List<String>> others =
+        List.of(
+            scenarios.footprint(),
+            new FailoverSection(results.failovers()).lines(),
+            scenarios.lines());
+    if (!others.stream().allMatch(List::isEmpty) || !results.failures().isEmpty()) {
       begin(WORKLOADS);
       others.forEach(this::section);
       runs();
-      pages.add(end(folder.resolve("workloads.md"), failures));
+      pages.add(end(folder.resolve("workloads.md"), results.failures()));
     }
     return pages;
   }
@@ -118,30 +110,11 @@ public final class Report {
     section(Run.table(results.runs()));
   }
 
-  /** A contender's label, and its settings if the report lists them. */
-  private record Entrant(String label, @Nullable Description description) {}
-
-  private void contenders(Stream<Entrant> entrants) {
-    List<List<String>> rows = new ArrayList<>();
-    for (Entrant entrant : entrants.distinct().toList()) {
-      Description description = entrant.description();
-      if (description != null) {
-        rows.add(
-            List.of(
-                "`" + entrant.label() + "`",
-                description.name() + " " + description.version(),
-                new TreeMap<>(description.settings())
-                    .entrySet().stream()
-                        .map(setting -> setting.getKey() + ": " + setting.getValue())
-                        .collect(Collectors.joining("; "))));
-      }
-    }
-    if (!rows.isEmpty()) {
-      title("## Contenders");
-      Table table = new Table("", "version", "settings");
-      rows.forEach(table::row);
-      lines.addAll(table.lines());
-    }
+  private String versions() {
+    return results.versions().stream()
+        .map(Results.Version::name)
+        .distinct()
+        .collect(Collectors.joining(", ", "Versions: ", "."));
   }
 
   private void listFailures(List<Results.Failure> failures) {
@@ -166,13 +139,6 @@ public final class Report {
     if (!section.isEmpty()) {
       lines.add("");
       lines.addAll(section);
-    }
-  }
-
-  private void sectionWithMethod(List<String> section, String methodHeading) {
-    if (!section.isEmpty()) {
-      section(section);
-      lines.addAll(Method.link(methodHeading));
     }
   }
 

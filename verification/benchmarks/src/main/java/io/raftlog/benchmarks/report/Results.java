@@ -13,13 +13,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 
 /**
  * The results of a run. They are stored as lines of JSON, each with its kind.
  *
  * @param runs the commands that produced the results
+ * @param versions the systems of the comparison
  * @param series the series of the comparison, including those that were measured again later
  * @param failovers the runs in which leaders were killed
  * @param observations the named figures of all other workloads
@@ -27,6 +29,7 @@ import java.util.Optional;
  */
 public record Results(
     List<Run> runs,
+    List<Version> versions,
     List<Series> series,
     List<FailoverRun> failovers,
     List<Observation> observations,
@@ -36,6 +39,7 @@ public record Results(
   /** Makes the lists unmodifiable. */
   public Results {
     runs = List.copyOf(runs);
+    versions = List.copyOf(versions);
     series = List.copyOf(series);
     failovers = List.copyOf(failovers);
     observations = List.copyOf(observations);
@@ -56,6 +60,14 @@ public record Results(
   /** Serializes the description of a run as one line of JSON. */
   public static String line(Run run) {
     return line("run", run);
+  }
+
+  /** The name and version of a system in the comparison. */
+  public record Version(String name) {}
+
+  /** Serializes a version as one line of JSON. */
+  public static String line(Version version) {
+    return line("version", version);
   }
 
   /** Serializes a series as one line of JSON. */
@@ -100,24 +112,16 @@ public record Results(
         file, lines, StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
-  /** Returns the last of the given series for a row and a contender, which replaces the others. */
-  public static Optional<Series> latest(List<Series> all, Row row, String contender) {
-    return all.stream()
-        .filter(one -> one.row() == row && one.contender().equals(contender))
-        .reduce((earlier, later) -> later);
-  }
-
-  /** Returns the latest series for each row and contender. */
+  /** Returns the latest series of each row, in the order of the rows. */
   List<Series> currentSeries() {
-    return series.stream()
-        .flatMap(one -> latest(series, one.row(), one.contender()).stream())
-        .distinct()
-        .toList();
+    Map<Row, Series> latest = new EnumMap<>(Row.class);
+    series.forEach(one -> latest.put(one.row(), one));
+    return List.copyOf(latest.values());
   }
 
-  /** Whether every run gave a result, and the report refuses none. */
+  /** Whether every run gave a result. */
   public boolean isComplete() {
-    return failures.isEmpty() && currentSeries().stream().allMatch(one -> one.refusal().isEmpty());
+    return failures.isEmpty() && currentSeries().stream().allMatch(one -> one.failure() == null);
   }
 
   /** Returns the total number of lost, duplicated and incorrect records in all failover runs. */
@@ -134,6 +138,7 @@ public record Results(
    */
   public static Results read(Path file) throws IOException {
     List<Run> runs = new ArrayList<>();
+    List<Version> versions = new ArrayList<>();
     List<Series> series = new ArrayList<>();
     List<FailoverRun> failovers = new ArrayList<>();
     List<Observation> observations = new ArrayList<>();
@@ -143,6 +148,7 @@ public record Results(
       String kind = json.get("kind").getAsString();
       switch (kind) {
         case "run" -> runs.add(GSON.fromJson(json, Run.class));
+        case "version" -> versions.add(GSON.fromJson(json, Version.class));
         case "series" -> series.add(GSON.fromJson(json, Series.class));
         case "failover" -> failovers.add(GSON.fromJson(json, FailoverRun.class));
         case "observation" -> observations.add(GSON.fromJson(json, Observation.class));
@@ -150,6 +156,6 @@ public record Results(
         default -> throw new IOException(file + " has a line of unknown kind: " + line);
       }
     }
-    return new Results(runs, series, failovers, observations, failures);
+    return new Results(runs, versions, series, failovers, observations, failures);
   }
 }

@@ -22,6 +22,7 @@ final class ScenarioSection {
 
   private static Map<String, String> titles() {
     Map<String, String> titles = new LinkedHashMap<>();
+    titles.put("costs", "What groups and idle logs cost");
     titles.put("recovery", "Recovering a log of single-record entries");
     titles.put("erasure", "Erasing a small log beside two ledgers");
     titles.put("events", "Conditional appends");

@@ -1,7 +1,7 @@
 package io.raftlog.benchmarks.scenario;
 
-import io.raftlog.benchmarks.comparison.CpuTime;
 import io.raftlog.benchmarks.contender.Contender;
+import io.raftlog.benchmarks.load.CpuTime;
 import io.raftlog.harness.ChildProcess;
 import io.raftlog.harness.Console;
 import io.raftlog.harness.FreePorts;

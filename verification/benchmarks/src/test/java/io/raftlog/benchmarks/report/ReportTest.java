@@ -53,7 +53,8 @@ class ReportTest {
     FailoverRun losing =
         new FailoverRun("raftlog", 1, false, Map.of(), List.of(3.0), 0, 9, 1, 2, 4);
 
-    Results unsound = new Results(List.of(), List.of(), List.of(losing), List.of(), List.of());
+    Results unsound =
+        new Results(List.of(), List.of(), List.of(), List.of(losing), List.of(), List.of());
 
     assertThat(unsound.unsound()).isEqualTo(7);
     assertThat(results().unsound()).isZero();
@@ -61,6 +62,7 @@ class ReportTest {
 
   private static Results results() {
     return new Results(
+        List.of(),
         List.of(),
         List.of(),
         List.of(
