@@ -13,6 +13,11 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.raftlog.internal.handles.NodeLog;
+import io.raftlog.internal.shared.writes.RequestSender;
+import io.raftlog.internal.shared.writes.WriteOrder;
+import io.raftlog.internal.shared.writes.Writes;
+import io.raftlog.internal.support.AppendGate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -111,6 +116,35 @@ class HandlerWritesContractTest {
     pipeline.awaitCommitted();
     assertThat(pipeline.texts(INVOICES).subList(1, 101)).isEqualTo(numbers(100));
     assertThat(calls).hasValue(100);
+  }
+
+  @Test
+  void shouldNotSendARequestWhoseEarlierRequestFailsWhileItWaitsForCapacity() {
+    get(app.events(INVOICES).appendRequest("0", Message.ofText("other").withTextKey("key")));
+    pipeline.order(1, offset -> "key");
+    Message later = Message.ofText("later").withTextKey("key");
+    RequestSender sender = (RequestSender) app.events(INVOICES);
+    AppendGate gate = ((NodeLog) app.log(INVOICES)).gate();
+
+    ConsumerFeed feed =
+        pipeline.consume(
+            ConsumeOptions.DEFAULT,
+            order -> {
+              CompletableFuture<Void> begun = new CompletableFuture<>();
+              gate.holdUntil(begun);
+              CompletableFuture<Long> reused = request(INVOICES, order);
+              Writes.of(app.log(INVOICES))
+                  .<Long>startWithdrawable(
+                      WriteOrder.ofRequest(later.key()),
+                      (write, caller) -> {
+                        begun.complete(null);
+                        soon(reused::isDone);
+                        return sender.sendRequest("later", later, write, caller);
+                      });
+            });
+
+    awaitProblem(feed, SequenceReusedException.class.getName());
+    assertThat(pipeline.texts(INVOICES)).containsExactly("other");
   }
 
   @Test

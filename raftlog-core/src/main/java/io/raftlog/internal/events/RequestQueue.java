@@ -151,12 +151,24 @@ public final class RequestQueue {
     } finally {
       lock.unlock();
     }
-    if (isFirst) {
+    if (!isFirst) {
+      sendWaiting(lane);
+      return pending.offset;
+    }
+    // An earlier request may have failed since the write began, while it waited for capacity.
+    RuntimeException obstacle = write.obstacle();
+    if (obstacle == null) {
       send(lane, new Batch(List.of(pending), OptionalLong.empty(), 0), true);
     } else {
-      sendWaiting(lane);
+      rejectInAdd(lane, pending, obstacle);
     }
     return pending.offset;
+  }
+
+  /** Does not wait for the write to settle, because its caller may try it again. */
+  private void rejectInAdd(Lane lane, Pending pending, Throwable cause) {
+    end(lane, List.of(pending), List.of());
+    pending.offset.completeExceptionally(cause);
   }
 
   private void enqueue(Lane lane, Pending pending) {
@@ -251,8 +263,7 @@ public final class RequestQueue {
     CompletableFuture<long[]> call = call(sent, batch.requests);
     Throwable rejection = Futures.failureOf(call);
     if (rejection != null && isInAdd) {
-      end(lane, batch.requests, List.of());
-      batch.requests.get(0).offset.completeExceptionally(Futures.cause(rejection));
+      rejectInAdd(lane, batch.requests.get(0), Futures.cause(rejection));
     } else if (rejection != null && mayRetry(batch, Futures.cause(rejection))) {
       throttle(lane, batch);
     } else {

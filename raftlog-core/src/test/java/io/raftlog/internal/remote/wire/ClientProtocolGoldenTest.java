@@ -84,6 +84,18 @@ class ClientProtocolGoldenTest {
   }
 
   @Test
+  void shouldKeepTheBytesOfABatchOfRequestsAndItsOutcome() {
+    ConditionalAppend append = ConditionalAppend.ofRequest("id", "", Message.ofText("one"));
+    RequestBatch batch = new RequestBatch(List.of(append, append), OptionalLong.of(300));
+    String record = "130000000ab151e74102000000026964006f6e65";
+
+    assertThat(HexFormat.of().formatHex(KeyMessages.encode(batch).toByteArray()))
+        .isEqualTo("0a02696412" + record + "18ac02" + "22026964" + "2a" + record);
+    assertThat(HexFormat.of().formatHex(KeyMessages.encode(batch, new long[] {7, 3}).toByteArray()))
+        .isEqualTo("1a020703");
+  }
+
+  @Test
   void shouldKeepTheBytesOfAnIntendedChange() {
     Request request =
         Request.newBuilder()
