@@ -45,7 +45,9 @@ public final class RequestQueue {
   /** The calls of the shared lane. Up to this concurrency, no request waits for another. */
   public static final int MAX_CALLS = 64;
 
-  private static final long MAX_BATCH_BYTES = 512 << 10;
+  /** A batch becomes one entry, which a read by key must decompress for each of its records. */
+  private static final long MAX_BATCH_BYTES = 64 << 10;
+
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /**
