@@ -6,6 +6,8 @@ import static io.raftlog.TestCluster.bytes;
 import static io.raftlog.TestCluster.get;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlog.internal.backup.folder.BackupFolder;
 import io.raftlog.internal.backup.folder.Chain;
@@ -201,6 +203,23 @@ class BackupFolderRunTest {
     assertThat(run().logs()).containsExactly(LOG);
     cluster.stop("n1");
     assertThat(NodeInternals.of(cluster.start("n1")).unconfiguredLogs()).isEmpty();
+  }
+
+  @Test
+  void shouldDeleteAStoredLogOnlyOnceNoMemberNamesIt() {
+    cluster.logs = List.of(LOG, "old");
+    cluster.bootstrap("n1", "n2", "n3");
+    cluster.logs = List.of(LOG);
+    cluster.stop("n1");
+    NodeInternals first = NodeInternals.of(cluster.start("n1"));
+
+    assertThatIllegalStateException().isThrownBy(() -> first.deleteUnconfiguredLog("old"));
+
+    List.of("n1", "n2", "n3").forEach(cluster::stop);
+    List.of("n1", "n2", "n3").forEach(cluster::start);
+    NodeInternals node = NodeInternals.of(cluster.node("n1"));
+    await().ignoreExceptions().until(() -> node.deleteUnconfiguredLog("old"));
+    assertThat(node.unconfiguredLogs()).isEmpty();
   }
 
   @Test

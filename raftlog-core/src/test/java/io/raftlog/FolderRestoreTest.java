@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.raftlog.internal.backup.folder.BackupFolder;
+import io.raftlog.internal.backup.folder.Point;
+import io.raftlog.internal.backup.restore.FolderCheck;
 import io.raftlog.internal.format.entry.EntryKind;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.ShiftedStorage;
@@ -235,6 +238,45 @@ class FolderRestoreTest {
     assertThatIOException()
         .isThrownBy(() -> read(before, end.plusSeconds(3_600)))
         .withMessageContaining("records may be missing");
+  }
+
+  @Test
+  void shouldReportACorruptedNewestPoint() throws IOException {
+    cluster.bootstrap("a");
+    backUp();
+    append(cluster.log("a"), "one");
+    Point.File newest;
+    do {
+      backUp();
+      newest = new BackupFolder(folder).newest().orElseThrow().file();
+    } while (newest.confirmedMillis() == 0);
+    Files.write(newest.path(), new byte[10]);
+    String loss = "restore point %s is corrupted".formatted(newest.name());
+
+    assertThat(FolderCheck.of(folder, text -> {}).problems()).anyMatch(text -> text.contains(loss));
+    assertThat(ClusterBackup.restore(new MemoryStorage(), "test", "x", folder).omissions())
+        .anyMatch(text -> text.contains(loss));
+  }
+
+  @Test
+  void shouldFailAReadOfTheTimeInWhichAClusterWasLost() throws IOException {
+    cluster.bootstrap("a");
+    append(cluster.log("a"), "one");
+    Instant saved = moment();
+    backUp();
+    append(cluster.log("a"), "lost");
+    Instant lost = moment();
+    cluster.stop("a");
+    MemoryStorage restored = new MemoryStorage();
+    ClusterBackup.restore(restored, "test", "a", folder);
+    cluster.startOn(restored, "a", "a");
+    cluster.awaitReady();
+    backUp();
+
+    assertThat(read(Instant.EPOCH, saved)).containsExactly("one");
+    assertThatIOException()
+        .isThrownBy(() -> read(saved, lost))
+        .withMessageContaining("when the cluster was replaced");
   }
 
   private void backUp() throws IOException {

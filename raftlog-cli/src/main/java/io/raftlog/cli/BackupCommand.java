@@ -109,7 +109,7 @@ final class BackupCommand extends Action {
                 Words.count(run.addedRecords(), "record"),
                 Words.size(run.addedBytes()),
                 run.point(),
-                Values.time(run.timeMillis())));
+                Values.time(run.timeMillis() - 1)));
     return Exit.OK;
   }
 

@@ -69,7 +69,7 @@ record LogRestore(String log, NewMember member, Terminal terminal) {
             ? "First correct any retention in the builder that would trim these records again."
             : NewMember.OFFSET_WARNING);
     terminal.text(
-        "The log gets a new formation id: restart the consumers of clients, and move the offsets of raftlog-jdbc's consumers and outboxes, which wait until then.");
+        "Clients treat it as a different log: restart the consumers of clients, and move the offsets of raftlog-jdbc's consumers and outboxes, which wait until then.");
   }
 
   private void print(StoredLogs.Summary contents, @Nullable RestoreTime time, List<Group> groups) {
@@ -82,7 +82,7 @@ record LogRestore(String log, NewMember member, Terminal terminal) {
     }
     if (!groups.isEmpty()) {
       terminal.text(
-          "After the start, rewind each group that appends to %s to its offset at that point:"
+          "If one of these groups appends to %s, rewind it to the listed offset after the start:"
               .formatted(log));
       terminal.table(
           "LOG GROUP OFFSET",

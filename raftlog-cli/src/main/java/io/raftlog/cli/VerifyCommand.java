@@ -99,7 +99,7 @@ final class VerifyCommand extends Action {
                         period.isEmpty() ? "-" : Values.time(period.toMillis()),
                         period.lastPoint()))
             .toList());
-    check.newest().omissions().forEach(omission -> terminal.note("LEFT OUT: " + omission));
+    check.omissions().forEach(omission -> terminal.note("LEFT OUT: " + omission));
   }
 
   private void verifyDirectory(Terminal terminal) throws IOException {

@@ -129,7 +129,7 @@ public final class LogReplacement {
     String formation = ImportState.hardState(state).formation().toString();
     boolean continues =
         (input != null && input.formation().equals(formation)) || hasEnd(log, state);
-    long from = continues ? contents.endOffset() : 0;
+    long from = continues ? contents.endOffset() : firstOffset(log, state);
     long dropped = countRecords(log, state, from);
     if (undoesTrims && dropped > 0) {
       throw new IllegalStateException(
@@ -138,6 +138,12 @@ public final class LogReplacement {
     }
     long unsaved = dropped == 0 ? 0 : countRecords(log, state, archive.endOffset(formation));
     return new Effect(dropped, from, unsaved, null);
+  }
+
+  private static long firstOffset(LogStorage log, StoredState state) {
+    return state.lastIndex() < state.firstIndex()
+        ? 0
+        : LogEntry.read(log, state.firstIndex(), 1).get(0).header().firstOffset();
   }
 
   /** Whether a log has the last entry of the new contents, as it may after an earlier restore. */

@@ -92,7 +92,7 @@ public final class BackupSchedule {
       Optional<Point> newest = FolderRun.newest(folder, member);
       if (newest.isEmpty() && own != null) {
         throw new IOException(
-            "its restore points have disappeared; mount its volume, or restart this member to begin a new backup");
+            "its restore points have disappeared; mount its volume, or begin a new backup with `raftlog backup FOLDER`");
       }
       long delay = see(newest.orElse(null));
       if (delay <= 0) {

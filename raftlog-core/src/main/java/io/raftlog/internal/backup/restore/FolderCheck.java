@@ -24,8 +24,9 @@ import java.util.function.Consumer;
  * left is no problem, because nothing refers to it.
  *
  * @param periods sorted by log, and then by age
+ * @param omissions what a restore of the newest intact point would lack
  */
-public record FolderCheck(List<Period> periods, List<String> problems, Point newest) {
+public record FolderCheck(List<Period> periods, List<String> problems, List<String> omissions) {
   /** What the points need of a chain, with the newest point that names the same checkpoint. */
   private record Use(Path point, Point.Log log) {}
 
@@ -64,6 +65,12 @@ public record FolderCheck(List<Period> periods, List<String> problems, Point new
         }
       }
     }
+    List<String> omissions = new ArrayList<>(newest.omissions());
+    for (Point.File file : FolderPoints.unreadableAfter(folder, newest)) {
+      // Only a point that was once intact can have a confirmation.
+      (file.confirmedMillis() == 0 ? omissions : problems)
+          .add(FolderPoints.describeLoss(file, newest));
+    }
     TreeSet<String> chains = new TreeSet<>(uses.keySet());
     for (Chain chain : folder.chains()) {
       if (chain.sequence() < oldest) {
@@ -84,7 +91,7 @@ public record FolderCheck(List<Period> periods, List<String> problems, Point new
     return new FolderCheck(
         periods.values().stream().sorted(Comparator.comparing(Period::log)).toList(),
         problems,
-        newest);
+        omissions);
   }
 
   private static List<String> check(Chain chain, Collection<Use> uses) throws IOException {

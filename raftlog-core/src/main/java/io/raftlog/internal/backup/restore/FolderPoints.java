@@ -6,6 +6,7 @@ import io.raftlog.internal.backup.folder.Point;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,6 +58,38 @@ public final class FolderPoints {
                 new IOException(
                     "%s has no restore point; check the path, and that the folder is mounted"
                         .formatted(folder.root())));
+  }
+
+  /** Lists the points after the newest intact point, which are corrupted or incomplete. */
+  static List<Point.File> unreadableAfter(BackupFolder folder, Point newest) throws IOException {
+    List<Point.File> unreadable = new ArrayList<>();
+    List<BackupFolder.Hour> hours = folder.hours();
+    for (int i = hours.size() - 1; i >= 0; i--) {
+      for (Point.File file : hours.get(i).points()) {
+        if (file.sequence() > newest.file().sequence() && !isIntact(file)) {
+          unreadable.add(file);
+        }
+      }
+      if (hours.get(i).sequence() <= newest.file().sequence()) {
+        break;
+      }
+    }
+    return unreadable;
+  }
+
+  private static boolean isIntact(Point.File file) throws IOException {
+    try {
+      FolderFiles.verify(file.path());
+      return true;
+    } catch (FolderFiles.CorruptException | NoSuchFileException e) {
+      return false;
+    }
+  }
+
+  /** Says what a restore of the newest intact point lacks because of a later point. */
+  static String describeLoss(Point.File unreadable, Point newest) {
+    return "restore point %s is corrupted, or its run was killed, so the records since %s cannot be restored"
+        .formatted(unreadable.name(), Instant.ofEpochMilli(newest.completeMillis()));
   }
 
   static Point named(BackupFolder folder, String name) throws IOException {

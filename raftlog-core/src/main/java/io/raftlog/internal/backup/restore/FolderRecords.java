@@ -73,6 +73,9 @@ public final class FolderRecords {
               .filter(current -> current.chain().equals(chain.name()))
               .map(Point.Log::cutIndex)
               .orElse(chain.sequence() > newest.file().sequence() ? 0 : Long.MAX_VALUE);
+      if (i > 0 && (since != null || until != null)) {
+        records.checkLostCluster(folder, chain.sequence());
+      }
       wantsMore = records.read(chain, lastIndex);
     }
     if (wantsMore && until != null && records.until > newest.completeMillis()) {
@@ -121,6 +124,23 @@ public final class FolderRecords {
       lastFormation = chain.formation();
     }
     return true;
+  }
+
+  /** If a point is a restored cluster's first, the lost cluster's last records were not copied. */
+  private void checkLostCluster(BackupFolder folder, long sequence) throws IOException {
+    List<Point> points = new ArrayList<>();
+    FolderPoints.forEach(
+        folder, sequence - 1, point -> points.add(point) && point.file().sequence() < sequence);
+    if (points.size() < 2 || points.get(points.size() - 1).firstSequence() != sequence) {
+      return;
+    }
+    long from = points.get(points.size() - 2).completeMillis();
+    long to = points.get(points.size() - 1).startMillis();
+    if (since < to && until > from) {
+      missing.add(
+          "from %s to %s, when the cluster was replaced"
+              .formatted(Instant.ofEpochMilli(from), Instant.ofEpochMilli(to)));
+    }
   }
 
   private void checkGapBefore(EntryHeader first) {

@@ -117,6 +117,10 @@ public final class RestoreTime {
     window.forEach(each -> each.logs().forEach(log -> names.add(log.name())));
     List<AssembledLog> logs = new ArrayList<>();
     List<String> omissions = new ArrayList<>(point.omissions());
+    if (time == null && point.equals(newest)) {
+      FolderPoints.unreadableAfter(folder, newest)
+          .forEach(file -> omissions.add(FolderPoints.describeLoss(file, newest)));
+    }
     for (String name : names) {
       Cut cut = find(name);
       if (cut != null) {
