@@ -448,11 +448,11 @@ class RaftLogMetricsTest {
             .matcher(queries)
             .results()
             .map(name -> name.group() + "{")
-            // These meters need the Spring starter, a key index, an outbox or a running consumer.
+            // These meters need Spring, a key index, an outbox, a consumer or a backup folder.
             .filter(
                 name ->
                     !name.matches(
-                        "raftlog_(template_failures_total|listener_skipped_total|listener_retrying|outbox_blocked|outbox_backlog|outbox_relayed_total|outbox_oldest_age_seconds|table_election_problem|key_index_ready|decider_trimmable|subscription_outbox_age_seconds|consumer_blocked)."))
+                        "raftlog_(template_failures_total|listener_skipped_total|listener_retrying|outbox_blocked|outbox_backlog|outbox_relayed_total|outbox_oldest_age_seconds|table_election_problem|key_index_ready|decider_trimmable|subscription_outbox_age_seconds|consumer_blocked|backup_age_seconds|backup_healthy)."))
             .toList();
 
     await().untilAsserted(() -> assertThat(registry.scrape()).contains(used));
