@@ -56,8 +56,8 @@ public final class EventMutants {
                   "a member sends a later offset than it has checked",
                   LOST_UPDATE,
                   LOOP,
-                  "range.endOffset(), append.records(),",
-                  "attempts.log().endOffset(), append.records(),"),
+                  "range.endOffset(),",
+                  "attempts.log().endOffset(),"),
               Mutant.of(
                   "a member looks for an id only after it has sent the events",
                   "a retry conflicts with its own events",

@@ -96,8 +96,8 @@ public final class PlantedRaces {
               "a conditional append sends the current end of the log",
               "an event that is committed during the lookup escapes the version check",
               "events/AppendLoop.java",
-              "range.endOffset(), append.records(),",
-              "attempts.log().endOffset(), append.records(),"),
+              "range.endOffset(),",
+              "attempts.log().endOffset(),"),
           race(
               "oneConditionalAppendWins",
               "the key index discards the wake-ups that arrive during a round",
