@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(300)
 @Tag("slow")
+@Tag("full")
 @EnabledOnOs(OS.LINUX)
 class AgingTest {
   private static final int DAYS = 365;
@@ -100,7 +101,6 @@ class AgingTest {
     };
   }
 
-  @Tag("full")
   @ParameterizedTest(name = "beside a queue: {0}")
   @ValueSource(booleans = {false, true})
   void shouldFollowTheEntriesOfAQuietLedgerThroughAYearOfDailyRestarts(boolean hasQueue) {

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(180)
 @Tag("slow")
+@Tag("full")
 class UntrimmedReclaimingTest {
   private static final int FILES = 9;
   private static final List<String> LOGS = List.of("first", "second", "third");

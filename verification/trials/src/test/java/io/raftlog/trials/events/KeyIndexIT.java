@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * killed, one loses its key index, and one restarts with a corrupt index.
  */
 @Tag("slow")
+@Tag("full")
 class KeyIndexIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final String REBUILT = "the key index has failed, and is being rebuilt";
