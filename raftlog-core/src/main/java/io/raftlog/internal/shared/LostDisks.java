@@ -7,7 +7,7 @@ public final class LostDisks {
    * the advice states its condition.
    */
   public static final String IF_NO_LEADER =
-      "If no leader is elected although all members are running, a majority of the disks may be lost. Do not wipe the remaining directories, which then hold the last copy; see \"A majority of the disks is lost\" in raftlog's docs/operate/backup.md";
+      "If no leader is elected although all members are running, a majority of the disks may be lost. Do not wipe the remaining directories, which then hold the last copy; see \"A majority of the disks is lost\" in raftlog's docs/operate/restore.md";
 
   private LostDisks() {}
 
