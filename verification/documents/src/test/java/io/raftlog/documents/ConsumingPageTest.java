@@ -49,8 +49,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the examples of docs/use/consuming.md, docs/use/reading.md and docs/reference/metrics.md.
- * {@link DocumentedCodeTest} checks that the marked snippets match the documentation.
+ * Tests the examples of docs/use/consuming.md, docs/use/retries.md, docs/use/reading.md and
+ * docs/reference/metrics.md. {@link DocumentedCodeTest} checks that the marked snippets match the
+ * documentation.
  */
 class ConsumingPageTest {
   private static final int RECORDS = 30;
