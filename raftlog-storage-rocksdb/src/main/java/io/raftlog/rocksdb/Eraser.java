@@ -288,7 +288,7 @@ final class Eraser {
     }
     FileUsage.Choice choice =
         usage.chooseOldest(current.marked, gauge.isShort() ? 0 : WINDOW_BYTES);
-    return mover.move(usage, pacer, choice, this::failOnCorruptEntry);
+    return mover.move(usage, pacer::runMove, choice, this::failOnCorruptEntry);
   }
 
   /** Called when the reclaimer could not delete an unused file. */

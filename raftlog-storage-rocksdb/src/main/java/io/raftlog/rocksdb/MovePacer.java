@@ -3,11 +3,12 @@ package io.raftlog.rocksdb;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Decides how long a job rests between its moves, because appends wait while the writer runs an
- * {@link EntryMove}. Reclaiming and erasing each have an instance, so that neither can starve the
- * other. Owned by the reclaimer thread.
+ * {@link EntryMove}. Reclaiming, gathering and erasing each have an instance, so that none can
+ * starve another. Owned by the reclaimer thread.
  *
  * <p>A job rests seven times as long as its moves took. It does not rest while the disk is low on
  * space, or if nothing was appended since its last move began. Skipped rests add up, so that
@@ -58,15 +59,26 @@ final class MovePacer {
 
   /** Runs a move of the given size, and schedules the rest that follows. */
   void runMove(long bytes, Runnable move) {
-    appendedBytesBeforeMove = appendedBytes.getAsLong();
     breakEvenBytes =
-        Math.min(breakEvenBytes, appendedBytesBeforeMove) + bytes / COPIED_BYTES_PER_FREED_BYTE;
+        Math.min(breakEvenBytes, appendedBytes.getAsLong()) + bytes / COPIED_BYTES_PER_FREED_BYTE;
+    var unused =
+        run(
+            () -> {
+              move.run();
+              return true;
+            });
+  }
+
+  /** Runs work that frees no space, schedules the rest that follows, and returns the result. */
+  <T> T run(Supplier<T> work) {
+    appendedBytesBeforeMove = appendedBytes.getAsLong();
     long start = clockNanos.getAsLong();
     long skippedNanos = Math.max(0, restEndNanos - start);
-    move.run();
+    T result = work.get();
     long end = clockNanos.getAsLong();
     restEndNanos =
         end + Math.min(MAX_REST_NANOS, skippedNanos + (TIME_SHARE_DIVISOR - 1) * (end - start));
+    return result;
   }
 
   /** Returns the time until the next move may begin, or 0 if it may begin now. */

@@ -3,6 +3,7 @@ package io.raftlog.rocksdb;
 import io.raftlog.rocksdb.internal.index.Database;
 import io.raftlog.rocksdb.internal.index.Layout;
 import io.raftlog.rocksdb.internal.wal.EntryLocation;
+import io.raftlog.rocksdb.internal.wal.EntryReader;
 import io.raftlog.rocksdb.internal.wal.WalDirectory;
 import io.raftlog.rocksdb.internal.wal.WalRecord;
 import java.util.List;
@@ -24,6 +25,12 @@ final class Span {
   /** The maximum number of locations that an exact measurement keeps in memory. */
   private static final int PAGE_ENTRIES = 8192;
 
+  /** Entries are scattered only if one disk read fetches fewer of them than this, on average. */
+  private static final int SCATTERED_ENTRIES_PER_READ = 20;
+
+  /** Entries are scattered only if one disk read fetches fewer bytes than this, on average. */
+  private static final int SCATTERED_BYTES_PER_READ = 32 << 10;
+
   final int log;
   final long file;
   final long fromIndex;
@@ -32,6 +39,12 @@ final class Span {
   final long toIndex;
 
   private long bytes = -1;
+
+  /** The number of entries whose locations were read to measure the span. */
+  private long measuredEntries;
+
+  /** How many of the measured entries are too far from their predecessor to share its disk read. */
+  private long measuredGaps;
 
   Span(int log, long file, long fromIndex, long toIndex) {
     this.log = log;
@@ -61,7 +74,19 @@ final class Span {
 
   /** Replaces the estimated size by the exact size, which reads the location of every entry. */
   void measureExactly(Database database) {
+    measuredEntries = 0;
+    measuredGaps = 0;
     bytes = UsedFiles.read(database, log, used -> sum(used, fromIndex, toIndex));
+  }
+
+  /**
+   * Whether other data separates the entries, so that reading them takes many small disk reads.
+   * Call {@link #bytes} first.
+   */
+  boolean isScattered() {
+    double entriesPerRead = (double) measuredEntries / (measuredGaps + 1);
+    return entriesPerRead < SCATTERED_ENTRIES_PER_READ
+        && entriesPerRead * bytes / entries() < SCATTERED_BYTES_PER_READ;
   }
 
   private long estimate(UsedFiles used, WalDirectory directory) throws RocksDBException {
@@ -107,14 +132,25 @@ final class Span {
     return found.isEmpty() || found.get(0).file() != file ? null : found.get(0);
   }
 
-  private static long sum(UsedFiles used, long from, long to) throws RocksDBException {
+  /** Returns the exact size of a range of entries, and counts the gaps between them. */
+  private long sum(UsedFiles used, long from, long to) throws RocksDBException {
     long sum = 0;
+    EntryLocation previous = null;
     for (long page = from; page < to; page += PAGE_ENTRIES) {
       long pageEnd = Math.min(to, page + PAGE_ENTRIES);
       for (EntryLocation location : used.locations(page, pageEnd, Long.MAX_VALUE)) {
         sum += OVERHEAD_BYTES + location.length();
+        measuredEntries++;
+        if (previous != null && isGap(previous, location)) {
+          measuredGaps++;
+        }
+        previous = location;
       }
     }
     return sum;
+  }
+
+  private static boolean isGap(EntryLocation previous, EntryLocation next) {
+    return next.position() - (previous.position() + previous.length()) > EntryReader.GAP_BYTES;
   }
 }

@@ -53,6 +53,13 @@ public final class DiskGauge {
         .orElse(Long.MAX_VALUE);
   }
 
+  /** The free bytes that can be used before the disk is low on space; negative once it is. */
+  public long bytesAboveWarning() {
+    return space
+        .map(last -> last.freeBytes() - settings.warningBytes(last.totalBytes()))
+        .orElse(Long.MAX_VALUE);
+  }
+
   /** Whether the last measurement was {@link Level#FULL} or worse. */
   public boolean isFull() {
     return space.filter(last -> last.level().isFull()).isPresent();

@@ -24,7 +24,7 @@ public final class EntryReader implements AutoCloseable {
   private static final int WINDOW_BYTES = 64 << 10;
 
   /** The largest gap between two entries, in bytes, for which one read is cheaper than two. */
-  private static final int GAP_BYTES = 4 << 10;
+  public static final int GAP_BYTES = 4 << 10;
 
   private final String description;
   private final WalDirectory directory;
