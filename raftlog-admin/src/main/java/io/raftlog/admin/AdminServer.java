@@ -3,6 +3,7 @@ package io.raftlog.admin;
 import com.sun.net.httpserver.HttpServer;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogNode;
+import io.raftlog.admin.internal.protocol.AdminTokens;
 import io.raftlog.admin.internal.protocol.Protocol;
 import io.raftlog.internal.shared.AuditLog;
 import io.raftlog.internal.shared.CredentialFiles;
@@ -164,8 +165,7 @@ public final class AdminServer implements AutoCloseable {
      * @throws IllegalArgumentException when the secret does not meet these requirements
      */
     public Builder token(String secret) {
-      String checked =
-          Protocol.checkToken(Objects.requireNonNull(secret, "token must not be null"));
+      String checked = AdminTokens.check(Objects.requireNonNull(secret, "token must not be null"));
       token = () -> checked;
       return this;
     }
@@ -190,7 +190,7 @@ public final class AdminServer implements AutoCloseable {
 
     private static String readToken(String name, Path file) {
       try {
-        return Protocol.checkToken(name, CredentialFiles.readToken(file));
+        return AdminTokens.check(name, CredentialFiles.readToken(file));
       } catch (IOException e) {
         throw new UncheckedIOException("cannot read the %s: %s".formatted(name, e), e);
       }
@@ -206,7 +206,7 @@ public final class AdminServer implements AutoCloseable {
      */
     public Builder readOnlyToken(String secret) {
       String checked =
-          Protocol.checkToken(
+          AdminTokens.check(
               "read-only token",
               Objects.requireNonNull(secret, "read-only token must not be null"));
       readOnlyToken = () -> checked;

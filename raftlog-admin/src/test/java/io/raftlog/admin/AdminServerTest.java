@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlog.LogOptions;
 import io.raftlog.RaftLogNode;
+import io.raftlog.admin.internal.protocol.PageCodec;
 import io.raftlog.admin.internal.protocol.Protocol;
 import io.raftlog.admin.internal.protocol.Route;
 import io.raftlog.memory.MemoryNetwork;
@@ -306,6 +307,20 @@ class AdminServerTest {
 
     assertThat(get("records?log=orders")).contains("\"endOffset\":0");
     assertThat(post("{'producer':null,'key':null," + valid + "}")).contains("\"offset\":0");
+  }
+
+  @Test
+  void shouldSendRecordsInBinaryOnlyToACallerThatPrefersIt() throws IOException {
+    post(payloads(1));
+    String route = "GET /v1/records?log=orders";
+
+    assertThat(call(server, TOKEN, route, "Accept: " + PageCodec.MEDIA_TYPE + ", */*\r\n", ""))
+        .contains(PageCodec.MEDIA_TYPE)
+        .doesNotContain("endOffset");
+    for (String other : List.of("*/*", PageCodec.MEDIA_TYPE + "0, application/json")) {
+      assertThat(call(server, TOKEN, route, "Accept: " + other + "\r\n", ""))
+          .contains("application/json", "\"endOffset\":1");
+    }
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.admin.AdminServer;
+import io.raftlog.admin.internal.protocol.AdminTokens;
 import io.raftlog.admin.internal.protocol.Protocol;
 import io.raftlog.internal.shared.CredentialFiles;
 import java.io.IOException;
@@ -76,11 +77,11 @@ final class Connection {
   private String token(Terminal terminal) throws IOException {
     Optional<String> file = terminal.setting(tokenFile, "RAFTLOG_TOKEN_FILE");
     if (file.isPresent()) {
-      return Protocol.readToken(Path.of(file.get()));
+      return AdminTokens.read(Path.of(file.get()));
     }
     return terminal
         .setting(null, "RAFTLOG_TOKEN")
-        .map(Protocol::checkToken)
+        .map(AdminTokens::check)
         .orElseThrow(
             () ->
                 new Failure(

@@ -4,13 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonParseException;
 import io.raftlog.admin.internal.protocol.NodeView;
+import io.raftlog.admin.internal.protocol.PageCodec;
 import io.raftlog.admin.internal.protocol.Problem;
 import io.raftlog.admin.internal.protocol.Protocol;
 import io.raftlog.admin.internal.protocol.Route;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.Reader;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -83,13 +82,18 @@ final class Endpoint {
     }
   }
 
-  /** Sends a request that needs no body, and returns its JSON response. */
+  /** Sends a request that needs no body, and returns its parsed response. */
   <T> T call(Query<T> query) {
     if (query.route().isPost()) {
       return post(query, Map.of());
     }
     try {
-      return parse(responseBody(connect(query)), query.route().responseType());
+      HttpURLConnection http = connect(query);
+      InputStream body = responseBody(http);
+      Class<T> type = query.route().responseType();
+      return PageCodec.MEDIA_TYPE.equals(http.getContentType())
+          ? type.cast(PageCodec.read(readAll(body)))
+          : parse(body, type);
     } catch (IOException e) {
       throw unreachable(e);
     }
@@ -136,6 +140,9 @@ final class Endpoint {
       http.setReadTimeout(timeoutMillis + GRACE_MILLIS);
       http.setRequestProperty("Authorization", "Bearer " + token);
       http.setRequestProperty("Content-Type", "application/json");
+      if (query.route().equals(Route.READ)) {
+        http.setRequestProperty("Accept", PageCodec.MEDIA_TYPE + ", application/json");
+      }
       // Use a new connection for each request. A node that is down then fails the connect, before a
       // change is sent and its outcome becomes unknown.
       http.setRequestProperty("Connection", "close");
@@ -181,10 +188,20 @@ final class Endpoint {
   }
 
   private static <T> T parse(InputStream body, Class<T> type) throws IOException {
-    try (Reader text = new InputStreamReader(body, UTF_8)) {
-      return Protocol.JSON.getAdapter(type).fromJson(text);
+    try {
+      return Protocol.JSON.getAdapter(type).fromJson(new String(readAll(body), UTF_8));
     } catch (JsonParseException e) {
       throw new IOException("malformed response: %s".formatted(e.getMessage()), e);
+    }
+  }
+
+  /**
+   * Reads a whole response. A reader would poll {@code available()}, for which the JDK's chunked
+   * stream copies all of its unread bytes again and again.
+   */
+  private static byte[] readAll(InputStream body) throws IOException {
+    try (body) {
+      return body.readAllBytes();
     }
   }
 

@@ -54,6 +54,9 @@ final class RecordFilter {
   }
 
   boolean matches(RecordView record) {
+    if (isEmpty()) {
+      return true;
+    }
     return (key == null || isEqual(record.key(), key))
         && headers.stream().allMatch(header -> hasHeader(record, header))
         && texts.stream()
