@@ -1,7 +1,7 @@
 package io.raftlog;
 
+import io.raftlog.internal.shared.Buffers;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
@@ -34,6 +34,6 @@ public record Header(String name, ByteBuffer value) {
    * @return the value decoded as UTF-8, with U+FFFD in place of malformed bytes
    */
   public String text() {
-    return StandardCharsets.UTF_8.decode(value()).toString();
+    return Buffers.textOf(value);
   }
 }

@@ -1,7 +1,7 @@
 package io.raftlog;
 
+import io.raftlog.internal.shared.Buffers;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +85,7 @@ public record LogRecord(
    * @return its bytes
    */
   public byte[] payloadBytes() {
-    return copy(payload);
+    return Buffers.bytesOf(payload);
   }
 
   /**
@@ -94,7 +94,7 @@ public record LogRecord(
    * @return the payload decoded as UTF-8, with U+FFFD in place of malformed bytes
    */
   public String text() {
-    return new String(payloadBytes(), StandardCharsets.UTF_8);
+    return Buffers.textOf(payload);
   }
 
   /**
@@ -103,7 +103,7 @@ public record LogRecord(
    * @return its bytes; null when the record has no key
    */
   public byte @Nullable [] keyBytes() {
-    return key == null ? null : copy(key);
+    return key == null ? null : Buffers.bytesOf(key);
   }
 
   /**
@@ -113,7 +113,7 @@ public record LogRecord(
    *     has no key
    */
   public @Nullable String keyText() {
-    return key == null ? null : new String(copy(key), StandardCharsets.UTF_8);
+    return key == null ? null : Buffers.textOf(key);
   }
 
   /**
@@ -130,11 +130,5 @@ public record LogRecord(
       }
     }
     return Optional.empty();
-  }
-
-  private static byte[] copy(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.get(buffer.position(), bytes);
-    return bytes;
   }
 }

@@ -3,9 +3,6 @@ package io.raftlog;
 import io.raftlog.internal.shared.InputSizes;
 import io.raftlog.internal.shared.Printable;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -135,17 +132,9 @@ public final class Message {
 
   /** Encodes text. {@link String#getBytes} would silently store "?" for an unpaired surrogate. */
   private static byte[] utf8(String text, String part, long otherBytes) {
-    CharBuffer chars = CharBuffer.wrap(Objects.requireNonNull(text, part + " must not be null"));
+    Objects.requireNonNull(text, () -> part + " must not be null");
     InputSizes.check("the message", otherBytes + InputSizes.utf8Length(text));
-    try {
-      ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(chars);
-      byte[] bytes = new byte[encoded.remaining()];
-      encoded.get(bytes);
-      return bytes;
-    } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException(
-          part + " contains an unpaired surrogate at index " + chars.position(), e);
-    }
+    return InputSizes.utf8(part, text);
   }
 
   /**

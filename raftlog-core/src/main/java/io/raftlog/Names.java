@@ -1,7 +1,6 @@
 package io.raftlog;
 
 import io.raftlog.internal.shared.InputSizes;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -50,7 +49,7 @@ final class Names {
     }
     if (cluster.isBlank()
         || cluster.length() > MAX_CLUSTER_ID_LENGTH
-        || !StandardCharsets.UTF_8.newEncoder().canEncode(cluster)) {
+        || !InputSizes.isUnicode(cluster)) {
       found.add(
           "cluster(...) must name the cluster with 1 to 64 Unicode characters, but was \""
               + InputSizes.abbreviate(cluster)

@@ -2,7 +2,7 @@ package io.raftlog.internal.events;
 
 import io.raftlog.Events;
 import io.raftlog.LogRecord;
-import java.nio.charset.StandardCharsets;
+import io.raftlog.internal.shared.Buffers;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ public record AppendOutcome(Optional<String> changedKey, Map<String, Long> versi
   static AppendOutcome of(List<LogRecord> stored) {
     Map<String, Long> versions = new TreeMap<>();
     for (LogRecord record : stored) {
-      String key = StandardCharsets.UTF_8.decode(Objects.requireNonNull(record.key())).toString();
+      String key = Buffers.textOf(Objects.requireNonNull(record.key()));
       versions.put(key, record.offset() + 1);
     }
     return new AppendOutcome(Optional.empty(), Collections.unmodifiableMap(versions));

@@ -4,7 +4,6 @@ import io.raftlog.Message;
 import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.shared.InputSizes;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -66,11 +65,8 @@ public final class Arguments {
 
   /** Rejects unpaired surrogates, which would give different texts the same bytes. */
   static byte[] utf8(String text, String what) {
-    Objects.requireNonNull(text, what + " must not be null");
+    Objects.requireNonNull(text, () -> what + " must not be null");
     InputSizes.check(what, InputSizes.utf8Length(text));
-    if (!InputSizes.isUnicode(text)) {
-      throw new IllegalArgumentException(what + " contains an unpaired surrogate");
-    }
-    return text.getBytes(StandardCharsets.UTF_8);
+    return InputSizes.utf8(what, text);
   }
 }

@@ -3,6 +3,7 @@ package io.raftlog.internal.shared;
 import io.raftlog.Header;
 import io.raftlog.Message;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /**
  * Measures a caller's input without copying it, so that a call can reject oversized input before it
@@ -31,12 +32,29 @@ public final class InputSizes {
 
   /** Whether a text has no unpaired surrogate, which UTF-8 would replace with a question mark. */
   public static boolean isUnicode(String text) {
-    for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
-      if (Character.getType(text.codePointAt(i)) == Character.SURROGATE) {
-        return false;
+    return indexOfUnpairedSurrogate(text) < 0;
+  }
+
+  private static int indexOfUnpairedSurrogate(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isSurrogate(text.charAt(i))) {
+        if (Character.isBmpCodePoint(text.codePointAt(i))) {
+          return i;
+        }
+        i++;
       }
     }
-    return true;
+    return -1;
+  }
+
+  /** Encodes a text whose size was checked. Rejects a text that is not {@link #isUnicode}. */
+  public static byte[] utf8(String what, String text) {
+    int index = indexOfUnpairedSurrogate(text);
+    if (index >= 0) {
+      throw new IllegalArgumentException(
+          what + " contains an unpaired surrogate at index " + index);
+    }
+    return text.getBytes(StandardCharsets.UTF_8);
   }
 
   /** Returns the bytes of a message's payload, key, header names and header values. */

@@ -9,6 +9,7 @@ import io.raftlog.ReadResult;
 import io.raftlog.SubscribeOptions;
 import io.raftlog.internal.replica.memory.ReadBudget;
 import io.raftlog.internal.replica.memory.ReadLease;
+import io.raftlog.internal.shared.Buffers;
 import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.Printable;
 import io.raftlog.internal.shared.RateLimit;
@@ -158,12 +159,7 @@ final class LogSubscription implements ProgressSubscription {
   }
 
   private static ReadOptions readsOf(@Nullable ByteBuffer key) {
-    if (key == null) {
-      return ReadOptions.DEFAULT;
-    }
-    byte[] bytes = new byte[key.remaining()];
-    key.get(bytes);
-    return ReadOptions.DEFAULT.withKey(bytes);
+    return key == null ? ReadOptions.DEFAULT : ReadOptions.DEFAULT.withKey(Buffers.bytesOf(key));
   }
 
   /**

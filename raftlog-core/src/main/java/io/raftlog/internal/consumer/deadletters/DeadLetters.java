@@ -19,6 +19,7 @@ import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.format.entry.SubscriptionId;
+import io.raftlog.internal.shared.Buffers;
 import io.raftlog.internal.shared.Causes;
 import io.raftlog.internal.shared.ProducerInternals;
 import io.raftlog.internal.shared.RecordOrigin;
@@ -277,7 +278,7 @@ public final class DeadLetters {
     Message copy = Message.of(record.payloadBytes());
     ByteBuffer key = record.key();
     if (key != null) {
-      copy = copy.withKey(bytesOf(key));
+      copy = copy.withKey(Buffers.bytesOf(key));
     }
     for (Header header : record.headers()) {
       if (header.name().equals(RecordOrigin.HEADER)
@@ -287,15 +288,11 @@ public final class DeadLetters {
       // Rename the header: only a member may write a request id, and the dead-letter record is not
       // a command.
       boolean isRequestId = header.name().equals(RecordBodies.REQUEST_HEADER);
-      copy = copy.withHeader(isRequestId ? SOURCE_REQUEST : header.name(), bytesOf(header.value()));
+      copy =
+          copy.withHeader(
+              isRequestId ? SOURCE_REQUEST : header.name(), Buffers.bytesOf(header.value()));
     }
     return copy;
-  }
-
-  private static byte[] bytesOf(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.duplicate().get(bytes);
-    return bytes;
   }
 
   private Map<String, String> sourceHeaders(LogRecord record, Throwable failure) {

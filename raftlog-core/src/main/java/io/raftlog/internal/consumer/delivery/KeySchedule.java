@@ -2,6 +2,7 @@ package io.raftlog.internal.consumer.delivery;
 
 import io.raftlog.LogRecord;
 import io.raftlog.internal.format.entry.KeyProgress;
+import io.raftlog.internal.shared.Buffers;
 import io.raftlog.internal.support.SliceFilter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -123,8 +124,7 @@ final class KeySchedule {
     Key key = new Key(hash, record.offset());
     ByteBuffer bytes = record.key();
     if (bytes != null && bytes.remaining() <= MAX_KEY_BYTES) {
-      key.bytes = new byte[bytes.remaining()];
-      bytes.get(bytes.position(), key.bytes);
+      key.bytes = Buffers.bytesOf(bytes);
     }
     return key;
   }

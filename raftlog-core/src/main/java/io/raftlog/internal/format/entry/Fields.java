@@ -1,5 +1,6 @@
 package io.raftlog.internal.format.entry;
 
+import io.raftlog.internal.shared.Buffers;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -50,8 +51,7 @@ public final class Fields {
    * @throws MalformedEntryException when the bytes are not such a value
    */
   public static <T> T decode(ByteBuffer from, Reader<T> reader) {
-    byte[] bytes = new byte[from.remaining()];
-    from.duplicate().get(bytes);
+    byte[] bytes = Buffers.bytesOf(from);
     try {
       return reader.read(new DataInputStream(new ByteArrayInputStream(bytes)));
     } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {

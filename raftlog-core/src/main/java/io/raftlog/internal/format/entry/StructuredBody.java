@@ -2,6 +2,7 @@ package io.raftlog.internal.format.entry;
 
 import io.raftlog.Header;
 import io.raftlog.Message;
+import io.raftlog.internal.shared.Buffers;
 import io.raftlog.internal.shared.InputSizes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -74,7 +75,7 @@ public record StructuredBody(@Nullable ByteBuffer key, List<Header> headers, Byt
     for (int i = 0; i < count; i++) {
       ByteBuffer name = view(body, length(body, 1));
       ByteBuffer value = view(body, length(body, Integer.BYTES));
-      headers.add(new Header(StandardCharsets.UTF_8.decode(name).toString(), value));
+      headers.add(new Header(Buffers.textOf(name), value));
     }
     return new StructuredBody(key, List.copyOf(headers), view(body, body.remaining()));
   }

@@ -3,7 +3,7 @@ package io.raftlog.spring.internal.observation;
 import io.raftlog.Decider;
 import io.raftlog.Header;
 import io.raftlog.Message;
-import java.nio.ByteBuffer;
+import io.raftlog.internal.shared.Buffers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,18 +53,13 @@ final class DecisionTrace {
 
   private static Message withoutTrace(Message event) {
     Message plain =
-        Message.of(bytesOf(event.payload())).withKey(bytesOf(Objects.requireNonNull(event.key())));
+        Message.of(Buffers.bytesOf(event.payload()))
+            .withKey(Buffers.bytesOf(Objects.requireNonNull(event.key())));
     for (Header header : event.headers()) {
       if (!TraceHeaders.contains(header.name())) {
-        plain = plain.withHeader(header.name(), bytesOf(header.value()));
+        plain = plain.withHeader(header.name(), Buffers.bytesOf(header.value()));
       }
     }
     return plain;
-  }
-
-  private static byte[] bytesOf(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.get(buffer.position(), bytes);
-    return bytes;
   }
 }

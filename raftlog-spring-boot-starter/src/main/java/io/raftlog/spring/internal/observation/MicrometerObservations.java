@@ -11,6 +11,7 @@ import io.raftlog.ConsumeHandler;
 import io.raftlog.Decider;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
+import io.raftlog.internal.shared.Buffers;
 import io.raftlog.internal.shared.writes.CheckedFuture;
 import io.raftlog.spring.internal.payloads.Payloads;
 import java.nio.ByteBuffer;
@@ -175,6 +176,6 @@ public final class MicrometerObservations implements Observations, SmartInitiali
    */
   private static @Nullable String header(List<LogRecord> records, String name) {
     ByteBuffer value = records.size() == 1 ? Payloads.header(records.get(0), name) : null;
-    return value == null ? null : UTF_8.decode(value).toString();
+    return value == null ? null : Buffers.textOf(value);
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
+import io.raftlog.internal.shared.Buffers;
 import io.raftlog.spring.RaftLogType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -95,6 +96,6 @@ public final class TypeNames {
 
   public static @Nullable String in(LogRecord record) {
     ByteBuffer name = Payloads.header(record, RaftLogType.HEADER);
-    return name == null ? null : UTF_8.decode(name).toString();
+    return name == null ? null : Buffers.textOf(name);
   }
 }
