@@ -25,9 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends an instance's calls of {@code appendRequest} on one log in {@linkplain RequestBatch
- * batches}, on members and clients alike. There is no linger: a request waits only while its
- * <i>lane</i> has as many calls in flight as it may. Thread-safe; no future completes under the
- * lock.
+ * batches}, on members and clients alike. A request waits while its <i>lane</i> has as many calls
+ * in flight as it may. Thread-safe; no future completes under the lock.
  *
  * <ul>
  *   <li>The requests of a handler's delivery have a lane with one call, which keeps their order.
@@ -36,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>All other requests share a lane with {@link #MAX_CALLS} calls. A batch that is full, or has
  *       waited for a tick, exceeds that limit, so that an outage does not add to the timeout.
  * </ul>
+ *
+ * <p>While handlers make several requests without waiting, an idle lane <i>lingers</i>: it holds
+ * its first batch for up to {@link #LINGER_NANOS}. Otherwise each delivery's first request would
+ * take a call of its own. The first linger that gains nothing ends this.
  *
  * <p>A batch succeeds or fails as a whole. If one request may be at fault, for example with a
  * reused id, both halves of the batch are sent again. Only a request that is alone fails for such a
@@ -49,6 +52,7 @@ public final class RequestQueue {
   private static final long MAX_BATCH_BYTES = 64 << 10;
 
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /**
    * A request without an outcome.
@@ -94,6 +98,8 @@ public final class RequestQueue {
     /** Whether the log has lacked capacity for the first batch since the last tick. */
     boolean isThrottled;
 
+    boolean isLingering;
+
     Lane(@Nullable Object sequence, int maxCalls) {
       this.sequence = sequence;
       this.maxCalls = maxCalls;
@@ -117,6 +123,9 @@ public final class RequestQueue {
   private int count;
   private long heldBytes;
 
+  /** Whether a handler's next request is likely to follow its first one immediately. */
+  private boolean expectsBursts;
+
   public RequestQueue(EventBackend backend, NodeLog api, TaskTimer timer, int maxCalls) {
     this.maxCalls = maxCalls;
     this.backend = backend;
@@ -136,11 +145,18 @@ public final class RequestQueue {
       lane =
           lanes.computeIfAbsent(
               write.sequence(), name -> new Lane(name, name == null ? maxCalls : 1));
-      isFirst = lane.waiting.isEmpty() && lane.hasFreeCall();
+      boolean isIdle = lane.waiting.isEmpty() && lane.hasFreeCall();
+      boolean hasCapacity =
+          count < log.maxInFlightAppends()
+              && heldBytes + request.heldBytes() <= log.maxWaitingBytes();
+      if (lane.sequence != null) {
+        lane.isLingering |= isIdle && expectsBursts && hasCapacity;
+        expectsBursts |= !isIdle;
+      }
+      isFirst = isIdle && !lane.isLingering;
       if (isFirst) {
         lane.calls++;
-      } else if (count < log.maxInFlightAppends()
-          && heldBytes + request.heldBytes() <= log.maxWaitingBytes()) {
+      } else if (hasCapacity) {
         enqueue(lane, pending);
       } else {
         return CompletableFuture.failedFuture(
@@ -206,12 +222,13 @@ public final class RequestQueue {
         return null;
       }
       boolean isDue = lane.hasFreeCall() || (lane.sequence == null && !first.isOpen);
-      if (isDue && !lane.isThrottled) {
+      lane.isLingering &= first.isOpen;
+      if (isDue && !lane.isThrottled && !lane.isLingering) {
         lane.calls++;
         return lane.waiting.remove();
       }
-      if (!lane.hasTimer && (lane.sequence == null || lane.isThrottled)) {
-        timer.executeWithRetry(() -> tick(lane), TICK_NANOS);
+      if (!lane.hasTimer && (lane.sequence == null || lane.isThrottled || lane.isLingering)) {
+        timer.executeWithRetry(() -> tick(lane), lane.isLingering ? LINGER_NANOS : TICK_NANOS);
         lane.hasTimer = true;
       }
       return null;
@@ -225,6 +242,9 @@ public final class RequestQueue {
     try {
       lane.hasTimer = false;
       lane.isThrottled = false;
+      if (lane.isLingering) {
+        expectsBursts = lane.waiting.stream().anyMatch(batch -> batch.requests.size() > 1);
+      }
       lane.waiting.forEach(batch -> batch.isOpen = false);
     } finally {
       lock.unlock();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftlog.Batch;
 import io.raftlog.Header;
 import io.raftlog.LogRecord;
+import io.raftlog.internal.shared.Buffers;
 import io.raftlog.spring.PayloadConverter;
 import io.raftlog.spring.RaftLogHeader;
 import io.raftlog.spring.RaftLogKey;
@@ -190,7 +191,7 @@ final class ListenerArguments {
       return bytes;
     }
     if (target == byte[].class) {
-      return Payloads.copy(bytes);
+      return Buffers.bytesOf(bytes);
     }
     try {
       return TEXT.convert(UTF_8.newDecoder().decode(bytes).toString(), target);

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toMap;
 
 import io.raftlog.Message;
+import io.raftlog.internal.shared.Buffers;
 import io.raftlog.spring.PayloadConverter;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
@@ -62,8 +63,8 @@ public record RetryComparison(Class<?> type, PayloadConverter converter) {
 
   /** Whether two payloads are read as the same value, and reading hides no difference. */
   public boolean isRetry(ByteBuffer stored, ByteBuffer retried) {
-    byte[] first = Payloads.copy(stored);
-    byte[] second = Payloads.copy(retried);
+    byte[] first = Buffers.bytesOf(stored);
+    byte[] second = Buffers.bytesOf(retried);
     boolean isJson = converter instanceof JsonConverters.Json;
     try {
       // Equal JSON of other bytes has numbers that differ beyond the precision of a double.
