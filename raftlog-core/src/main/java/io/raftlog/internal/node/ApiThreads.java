@@ -39,7 +39,7 @@ final class ApiThreads {
     CompletableFuture<Void> ended = consumers.beginClose(cause);
     if (!NonBlockingThread.isCurrent() && !runtime.awaitDone(ended, Timings.NODE_CLOSE_NANOS)) {
       LOG.warn(
-          "node={} is closing before its consumers have finished and committed; their last records will be redelivered",
+          "node={} is closing before its consumers have finished and released their slices, which needs a majority; any uncommitted records will be redelivered",
           id);
     }
   }

@@ -99,14 +99,14 @@ final class Comparison implements Turns.Contenders {
 
   /** Opens the loads concurrently, because filling a log does not use all cores. */
   @Override
-  public void open(Row row) throws IOException {
+  public void open(Row row, List<Entrant> entrants) throws IOException {
     say.accept("preparing " + row.label());
-    for (Entrant entrant : row.entrants()) {
+    for (Entrant entrant : entrants) {
       process(entrant).send(request(Request.OPEN, row, entrant));
     }
     // Receive every response even after a failure, or it would be taken for a later one.
     List<IOException> failures = new ArrayList<>();
-    for (Entrant entrant : row.entrants()) {
+    for (Entrant entrant : entrants) {
       try {
         process(entrant).receive();
       } catch (IOException e) {

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param scalePercent {@code --scale}: the number of records in each turn of {@code comparison}, as
  *     a percentage of the row's own number; default: 100
  * @param contenders {@code --contenders}: the contenders of {@code failover}; default: all
- * @param rounds {@code --rounds}: the rounds in each of the two runs of {@code comparison}, and how
- *     many times each other workload is run; default: 3
+ * @param rounds {@code --rounds}: the rounds in each of the two runs of {@code comparison};
+ *     default: 9. For another workload, how many times it is run; default: 3
  * @param warmUp {@code --warmup}: seconds of load before the first measurement in a JVM; default:
  *     40, which two slow cores need to compile the hot code. For {@code comparison}, the longest
  *     warm-up of each entrant in each row; default: 90
@@ -150,7 +150,7 @@ record Options(
             given.number("--scale", 100),
             given.list(
                 "--contenders", List.of(ContenderKind.values()), (o, v) -> ContenderKind.of(v)),
-            given.number("--rounds", 3),
+            given.number("--rounds", compares ? 9 : 3),
             Duration.ofSeconds(given.number("--warmup", compares ? 90 : 40)),
             Duration.ofSeconds(given.number("--seconds", 10)),
             given.number("--kills", 20),

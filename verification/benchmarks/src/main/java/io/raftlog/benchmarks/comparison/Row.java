@@ -79,6 +79,11 @@ public enum Row {
     return section == Section.BACKLOGS || section == Section.READS;
   }
 
+  /** Whether raftlog's turns add request ids to a key index, whose lookups get slower. */
+  boolean slowsAsItGrows() {
+    return section == Section.PIPELINE || section == Section.REQUESTS;
+  }
+
   /** The figures that the report shows, besides the CPU time. */
   public List<Figure> figures() {
     if (perSecond() > 0) {

@@ -22,8 +22,8 @@ public record Turns(Contenders contenders, int rounds, Duration longestWarmUp) {
 
   /** The contenders, which keep running between their turns. */
   public interface Contenders {
-    /** Prepares a row's load for all of its entrants. */
-    void open(Row row) throws IOException, InterruptedException;
+    /** Prepares a row's load for some of its entrants, in place of any earlier load. */
+    void open(Row row, List<Entrant> entrants) throws IOException, InterruptedException;
 
     /** Runs one turn, while the other contenders are idle. */
     Turn take(Row row, Entrant entrant) throws IOException, InterruptedException;
@@ -46,10 +46,14 @@ public record Turns(Contenders contenders, int rounds, Duration longestWarmUp) {
     Row row = series.row();
     try {
       if (series.runs().isEmpty()) {
-        contenders.open(row);
+        contenders.open(row, row.entrants());
         for (Entrant entrant : row.entrants()) {
           warmUp(row, entrant);
         }
+      }
+      if (row.slowsAsItGrows()) {
+        // Otherwise the second run would begin with a larger key index than the first.
+        contenders.open(row, List.of(Entrant.RAFTLOG));
       }
       return series.with(run(row));
     } catch (IOException e) {

@@ -49,6 +49,7 @@ final class RaftLogContender implements Contender {
   private final List<String> addresses = new ArrayList<>();
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private int clients;
+  private int logs;
 
   RaftLogContender(Path directory) {
     this.directory = directory;
@@ -78,7 +79,10 @@ final class RaftLogContender implements Contender {
         String log = create(row.label());
         yield new AppendLoad(row, records, payloads, producer(leader(log).log(log)));
       }
-      case CLIENTS -> live(row, records, payloads, create(row.label()), row.label());
+      case CLIENTS -> {
+        String log = create(row.label());
+        yield live(row, records, payloads, log, log);
+      }
       case PIPELINE -> pipeline(row, records, payloads);
       case REQUESTS -> new AppendLoad(row, records, payloads, requests(row, entrant));
       case BACKLOGS -> backlog(row, records, payloads);
@@ -100,6 +104,8 @@ final class RaftLogContender implements Contender {
   }
 
   private Load pipeline(Row row, int records, Payloads payloads) throws InterruptedException {
+    // Every load of this row spreads its three clients over the members in the same way.
+    clients = 0;
     String input = create(row.label());
     String output = create(INDEXED + row.label());
     RaftLogClient step = connect();
@@ -166,7 +172,9 @@ final class RaftLogContender implements Contender {
         : EventHistories.readAndAppend(leader.events(log));
   }
 
-  private String create(String log) throws InterruptedException {
+  /** Creates a log whose name has a prefix, and returns that name. */
+  private String create(String prefix) throws InterruptedException {
+    String log = prefix + "-" + ++logs;
     Waiting.until(
         "the members to be ready",
         LEADER_LIMIT,

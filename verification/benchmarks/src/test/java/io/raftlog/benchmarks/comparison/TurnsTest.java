@@ -24,7 +24,9 @@ class TurnsTest {
     assertThat(List.of(0, 4, 8, 12))
         .map(contenders.rows::get)
         .containsExactly(Row.LIVE, Row.PIPELINE, Row.LIVE, Row.PIPELINE);
-    assertThat(contenders.opened).containsExactly(Row.LIVE, Row.PIPELINE);
+    // The pipeline is opened for its warm-up, and again for each run.
+    assertThat(contenders.opened)
+        .containsExactly(Row.LIVE, Row.PIPELINE, Row.PIPELINE, Row.PIPELINE);
   }
 
   @Test
@@ -69,7 +71,7 @@ class TurnsTest {
     int coldTurns;
 
     @Override
-    public void open(Row row) {
+    public void open(Row row, List<Entrant> some) {
       opened.add(row);
     }
 

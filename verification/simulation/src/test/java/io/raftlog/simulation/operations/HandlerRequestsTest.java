@@ -34,9 +34,9 @@ class HandlerRequestsTest {
     }
 
     private void request(Instance member, long offset) {
-      long start = zones.world.queue.now();
+      long start = zones.world.queue.nowNanos();
       CompletableFuture<?> stored = member.events(EVENTS).appendRequest("r" + offset, EVENT);
-      var unused = stored.thenRun(() -> nanos.add(zones.world.queue.now() - start));
+      var unused = stored.thenRun(() -> nanos.add(zones.world.queue.nowNanos() - start));
     }
 
     /** Delivers records together, and returns the time that their slowest request took. */
