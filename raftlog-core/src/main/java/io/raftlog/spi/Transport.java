@@ -141,6 +141,16 @@ public interface Transport extends AutoCloseable {
   }
 
   /**
+   * Checks the address of a new member before the cluster stores it, because {@link #start} would
+   * later fail on every member. Called from any thread; never blocks. Accepts every address by
+   * default. A wrapper around a transport should delegate this call.
+   *
+   * @param address in the format of {@link TransportContext#addresses}
+   * @throws IllegalArgumentException when {@code start} would reject the address
+   */
+  default void checkAddress(String address) {}
+
+  /**
    * Makes one attempt to deliver a gossip message (a note) to {@link TransportListener#onStranger}
    * of a node of this cluster. Neither node has to list the other as a member, but both are
    * authenticated as members would be. This is how a node learns of members that were added or

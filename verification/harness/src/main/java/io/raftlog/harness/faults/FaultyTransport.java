@@ -56,6 +56,11 @@ public final class FaultyTransport implements Transport {
   }
 
   @Override
+  public void checkAddress(String address) {
+    transport.checkAddress(address);
+  }
+
+  @Override
   public boolean setMembers(Map<NodeId, String> addresses) {
     return transport.setMembers(addresses);
   }
