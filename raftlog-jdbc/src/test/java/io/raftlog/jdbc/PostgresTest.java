@@ -64,6 +64,21 @@ class PostgresTest {
     return url + "&currentSchema=" + schema;
   }
 
+  /** Instances that start together can also meet a table that is newer than their statement. */
+  @Test
+  void shouldFindTheSchemaOfATableThatIsNewerThanTheSnapshot() throws SQLException {
+    try (Connection reader = DriverManager.getConnection(server.url());
+        Connection creator = DriverManager.getConnection(server.url())) {
+      reader.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+      reader.setAutoCommit(false);
+      Sql.query(reader, "SELECT 1", row -> row.getInt(1));
+      Sql.update(creator, "CREATE SCHEMA \"Late one\"; CREATE TABLE \"Late one\".late (id INT)");
+      Sql.update(reader, "SET search_path = \"Late one\"");
+
+      assertThat(Tables.findSchema(reader, "late")).isEqualTo("\"Late one\"");
+    }
+  }
+
   @Nested
   class MoveCommand extends MoveToContract {
     @Override
