@@ -12,8 +12,8 @@ public enum HeldBytes {
   /** A client's append of records. */
   REMOTE_APPEND(1_024, 1),
 
-  /** A conditional append or a request, which keeps its events to compare them. */
-  CONDITIONAL_APPEND(2_700, 2),
+  /** A conditional append or a request: its events, their stored form, and a client's message. */
+  CONDITIONAL_APPEND(2_700, 3),
 
   /** A command. The figures are those of the table, which keeps copies for its own retries. */
   COMMAND(2_200, 4);
