@@ -2,6 +2,7 @@ package io.raftlog.admin.internal.protocol;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftlog.internal.shared.Buffers;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
@@ -37,8 +38,7 @@ public record Bytes(@Nullable String text, @Nullable String base64, @Nullable In
   }
 
   public static Bytes of(ByteBuffer bytes) {
-    byte[] array = new byte[bytes.remaining()];
-    bytes.get(bytes.position(), array);
+    byte[] array = Buffers.bytesOf(bytes);
     if (!hasUnusualControl(array)) {
       // The constructor is much faster than a CharsetDecoder, but replaces invalid UTF-8 silently.
       String text = new String(array, UTF_8);
