@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -85,7 +86,11 @@ class ScatteredEntriesTest {
   }
 
   private static void awaitGathered(TestLedger ledger) {
-    await().untilAsserted(() -> assertThat(readsPerEntry(ledger)).isLessThan(0.05));
+    await().until(() -> isGathered(ledger));
+  }
+
+  private static boolean isGathered(TestLedger ledger) throws IOException {
+    return readsPerEntry(ledger) < 0.05;
   }
 
   /**
@@ -145,6 +150,41 @@ class ScatteredEntriesTest {
 
     long quietEntries = 400 + 2 * ROUNDS;
     assertThat(writtenEntries()).isEqualTo(busyEntries + 2 * quietEntries);
+  }
+
+  @Test
+  void shouldKeepAQuietLogAfterACrashAtEachStepOfGatheringIt(@TempDir Path copies)
+      throws IOException {
+    List<CrashImage> images = new ArrayList<>();
+    try (RocksDbStorage node = open()) {
+      TestLedger quiet = new TestLedger(node, "quiet");
+      TestLog busy = new TestLog(node, "busy");
+      for (int round = 0; round < ROUNDS / 2; round++) {
+        quiet.append(1);
+        append(busy, BUSY_ENTRY_BYTES);
+      }
+      append(busy, FILE_BYTES);
+      busy.awaitAll();
+      WriterGate gate = new WriterGate(node);
+      try {
+        append(busy, 1);
+        do {
+          gate.step();
+          await().until(() -> WriterGate.isReclaimerWaitingForWriter() || isGathered(quiet));
+          images.add(CrashImage.of(directory, copies.resolve("step" + images.size())));
+        } while (!isGathered(quiet));
+      } finally {
+        gate.open();
+      }
+    }
+    assertThat(images).hasSizeGreaterThan(1);
+
+    for (CrashImage image : images) {
+      try (RocksDbStorage node = image.open()) {
+        new TestLedger(node, "quiet").assertEntries(ROUNDS / 2);
+        assertThat(new TestLog(node, "busy").nextIndex()).isEqualTo(ROUNDS / 2 + 3);
+      }
+    }
   }
 
   @Test

@@ -87,6 +87,18 @@ class ReplicaCloseTest {
     assertThatThrownBy(read::join).hasCauseInstanceOf(NodeClosedException.class);
   }
 
+  @Test
+  void shouldFailASearchForTheLastTrimmedRecordAfterItHasClosed() {
+    Replica replica = Replicas.lonely(Configs.of(1, 1, 10, 0), new SplittableRandom(1));
+    replica.beginClose();
+    workUntil(replica, replica::isClosed);
+
+    CompletableFuture<Long> millis = replica.reader().lastTrimmedMillis();
+    workUntil(replica, millis::isDone);
+
+    assertThatThrownBy(millis::join).hasCauseInstanceOf(NodeClosedException.class);
+  }
+
   private void workUntil(Replica replica, BooleanSupplier condition) {
     for (int round = 0; !condition.getAsBoolean(); round++) {
       assertThat(round).isLessThan(1000);
