@@ -78,7 +78,7 @@ final class FailoverTrial {
   private Duration awaitKillAndRestart(Cluster cluster, Workload workload)
       throws InterruptedException {
     Member killed = workload.awaitKill();
-    // Close the killed node now, because its pending appends fail only when it is closed.
+    // Close the killed node now, because the close waits ten seconds for its pending appends.
     CompletableFuture<Void> closed = CompletableFuture.runAsync(killed::close);
     console.say("killed %s, the leader, after %,d records:", killed.id(), workload.killAfter());
     console.say("  its network and its disk were cut off at the same instant");

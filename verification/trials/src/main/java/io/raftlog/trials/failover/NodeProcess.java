@@ -65,7 +65,7 @@ public final class NodeProcess {
               producerId,
               load,
               journal.acknowledged(),
-              new NodeChoice(List.of(() -> log), 0),
+              new NodeChoice(List.of(() -> log), 0, node -> false),
               WINDOW,
               acknowledgement -> onAcknowledged(journal, acknowledgement));
       NodeMain.inThread(

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,20 +99,28 @@ final class Publisher {
       byte[] payload = source.payload(next);
       long now = System.nanoTime();
       CompletableFuture<AppendResult> result = nodes.log().append(producerId, next, payload);
+      // A retry abandons the futures in flight. Without this check, closing their node would throw.
+      var unused = result.whenComplete((appended, failure) -> {});
       inFlight.add(new InFlight(next, now, result));
       next++;
     }
   }
 
   /**
-   * Waits for the oldest append. Needs no time limit, because every append has an outcome within
-   * the log's append timeout.
+   * Waits briefly for the oldest append. Leaves a node that was cut off, as a caller does when its
+   * connection breaks.
    */
   private void awaitOldest() throws InterruptedException {
     InFlight oldest = inFlight.element();
     AppendResult result;
     try {
-      result = oldest.result.get();
+      result = oldest.result.get(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      if (nodes.isCutOff()) {
+        nodes.moveOn();
+        retryInFlight();
+      }
+      return;
     } catch (ExecutionException e) {
       recover(e.getCause());
       return;
@@ -141,6 +150,10 @@ final class Publisher {
     if (!(failure instanceof BackpressureException)) {
       nodes.moveOn();
     }
+    retryInFlight();
+  }
+
+  private void retryInFlight() throws InterruptedException {
     inFlight.clear();
     next = acknowledged;
     TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);

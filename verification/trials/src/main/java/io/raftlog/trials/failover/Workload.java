@@ -69,7 +69,7 @@ final class Workload {
               ledger.producerId(),
               ledger.source(),
               0,
-              new NodeChoice(cluster.logs(), i),
+              new NodeChoice(cluster.logs(), i, node -> cluster.members().get(node).isDead()),
               window,
               acknowledgement -> onAcknowledged(ledger, acknowledgement));
       publishers.add(inThread(ledger.producerId(), publisher::run));

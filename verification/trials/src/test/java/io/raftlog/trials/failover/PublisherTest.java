@@ -104,7 +104,7 @@ class PublisherTest {
             return new byte[] {(byte) sequence};
           }
         };
-    NodeChoice nodes = new NodeChoice(List.of(first::asLog, second::asLog), 0);
+    NodeChoice nodes = new NodeChoice(List.of(first::asLog, second::asLog), 0, node -> false);
     new Publisher("p", source, firstSequence, nodes, WINDOW, it -> acknowledged.add(it.sequence()))
         .run();
   }
