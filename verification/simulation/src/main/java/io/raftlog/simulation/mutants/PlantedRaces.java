@@ -25,7 +25,7 @@ public final class PlantedRaces {
                   "new OutstandingAppend(nextSequence,",
                   "new OutstandingAppend(sequence,"),
           race(
-              "callsDuringNodeClose",
+              "callsDuringDeletion",
               "an append checks for a close before it locks",
               "the append is queued after the last drain, and never completes",
               "replica/append/AppendAccumulator.java",
@@ -54,8 +54,19 @@ public final class PlantedRaces {
               "EventCall<T> call; RuntimeException closed = this.closed;"),
           race(
                   "callsDuringClientClose",
-                  "a client's append checks for a close before it locks",
-                  "the append is queued after the close, and never completes",
+                  "a client's read checks for a close before it locks",
+                  "the read is queued after the close, and never completes",
+                  "remote/client/RemoteReads.java",
+                  "void call(Call call, CompletableFuture<?> result, Consumer<Reply> then) {",
+                  "void call(Call call, CompletableFuture<?> result, Consumer<Reply> then) { if (log.mirror.ended != null) { result.completeExceptionally(log.mirror.ended); return; }")
+              .and(
+                  "remote/client/LogChannel.java",
+                  "mirror.ended != null || call.belongsToHandle ? mirror.ended : link.rejection();",
+                  "call.kind == Call.Kind.READ ? null : mirror.ended;"),
+          race(
+                  "clientCallsDuringDeletion",
+                  "a client's append checks for a deletion before it locks",
+                  "the append is queued after the log has ended, and never completes",
                   "remote/client/RemoteAppends.java",
                   "// Register the callback before adding the call.",
                   "if (log.mirror.ended != null) { return log.mirror.ended; } //")

@@ -40,6 +40,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Stream;
 
 /**
  * Races between public calls and the close of a node, a client or a consumer, or the deletion of a
@@ -73,7 +74,8 @@ public final class CloseRaces {
     Race.during(node::close, Collections.nCopies(6, read));
   }
 
-  @Schedules(30)
+  /** Unlike a close, a deletion does not wait for the appends that have begun. */
+  @Schedules(50)
   public static void callsDuringDeletion() throws Exception {
     try (RaftLogNode node =
         Nodes.single(new MemoryNetwork(), new MemoryStorage()).indexKeys(LOG).start()) {
@@ -88,20 +90,45 @@ public final class CloseRaces {
     MemoryNetwork network = new MemoryNetwork();
     try (RaftLogNode node =
         Nodes.single(network, new MemoryStorage()).log(LOG).indexKeys(LOG).start()) {
-      node.serveClients(
-          network.listen(), ClientAccess.ofToken(TOKEN, ClientRights.of("test").allowAll("*")));
-      RaftLogClient client =
-          RaftLogClient.builder()
-              .cluster(Nodes.CLUSTER)
-              .token(TOKEN)
-              .transport(network.dial("a"))
-              .start();
+      RaftLogClient client = startClient(node, network);
       Calls calls = new Calls(client.log(LOG), client.events(LOG));
 
       calls.raceWith(() -> close(client));
 
       Nodes.checkOutcomes(calls.appends, Nodes.contents(node.log(LOG)));
     }
+  }
+
+  @Schedules(25)
+  public static void clientCallsDuringDeletion() throws Exception {
+    MemoryNetwork network = new MemoryNetwork();
+    try (RaftLogNode node = Nodes.single(network, new MemoryStorage()).start()) {
+      resultOf("createLog", node.createLog(LOG));
+      RaftLogClient client = startClient(node, network);
+      RaftLog log = client.log(LOG);
+      resultOf("append", log.append("first", 0, Message.ofText("first")));
+
+      Race.during(
+          () -> resultOf("deleteLog", node.deleteLog(LOG)),
+          Stream.of("p", "q", "r", "s", "t", "u")
+              .<Race.Action>map(producer -> () -> appendOnce(log, producer))
+              .toList());
+      close(client);
+    }
+  }
+
+  private static void appendOnce(RaftLog log, String producer) throws InterruptedException {
+    checkEnds("append", log.append(producer, 0, Message.ofText(producer)));
+  }
+
+  private static RaftLogClient startClient(RaftLogNode node, MemoryNetwork network) {
+    node.serveClients(
+        network.listen(), ClientAccess.ofToken(TOKEN, ClientRights.of("test").allowAll("*")));
+    return RaftLogClient.builder()
+        .cluster(Nodes.CLUSTER)
+        .token(TOKEN)
+        .transport(network.dial("a"))
+        .start();
   }
 
   private static void close(RaftLogs instance) {
