@@ -95,8 +95,6 @@ final class KillRounds {
    */
   private void awaitLoad() throws InterruptedException {
     for (ChildProcess child : processes.nodes()) {
-      // On a busy host, the start of a JVM alone can take most of the limit for an append.
-      processes.await(child.nodeId() + " to start", () -> child.told(NodeProcess.APPENDED) >= 0);
       long before = appended(child);
       processes.await(
           child.nodeId() + " to append something", LIMIT, () -> appended(child) > before);
