@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -65,10 +66,9 @@ final class ProcessDeliveries implements DeliveryThreads, TaskTimer {
   @Override
   public <T> T await(CompletableFuture<T> future, long timeoutNanos)
       throws InterruptedException, ExecutionException, TimeoutException {
-    if (!awaitLock(future, timeoutNanos)) {
-      throw new TimeoutException();
-    }
-    return future.get();
+    var unused = awaitLock(future, timeoutNanos);
+    // As in production, a wait checks the future even if it times out.
+    return future.get(0, TimeUnit.NANOSECONDS);
   }
 
   @Override
