@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlog.internal.shared.ModuleWaits;
+import io.raftlog.internal.shared.writes.WriteAccount;
+import io.raftlog.internal.shared.writes.WriteOrder;
+import io.raftlog.internal.shared.writes.Writes;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +16,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,6 +58,21 @@ class ModuleWaitsTest {
 
       assertThat(threads).doesNotHaveDuplicates();
     }
+  }
+
+  /** Regression: a decision that timed out in a pool, and failed later, made the close throw. */
+  @Test
+  void shouldCheckAWriteEvenIfTheWaitTimesOut() throws Exception {
+    WriteAccount account = new WriteAccount("log a");
+    CompletableFuture<String> write =
+        new Writes("a", account, Supplier::get).start(WriteOrder.NONE, () -> pending);
+
+    assertThat(inPool(() -> catchThrowable(() -> ModuleWaits.get(write, 1, TimeUnit.MILLISECONDS))))
+        .isInstanceOf(TimeoutException.class);
+    pending.completeExceptionally(new NoLeaderException("no leader"));
+
+    assertThat(write).isDone();
+    assertThat(account.failureOfFlush()).isNull();
   }
 
   @Test

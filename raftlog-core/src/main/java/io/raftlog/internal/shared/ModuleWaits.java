@@ -53,9 +53,8 @@ public final class ModuleWaits {
       throws InterruptedException, ExecutionException, TimeoutException {
     if (future instanceof CompletableFuture<T> stage && wouldRunTasks(stage)) {
       block(stage, unit.toNanos(timeout));
-      if (!stage.isDone()) {
-        throw new TimeoutException();
-      }
+      // Even a call that times out counts as a check of a write's future.
+      return future.get(0, unit);
     }
     return future.get(timeout, unit);
   }
