@@ -125,13 +125,17 @@ final class KeyTurns {
     return slice.position() != turnOffset && now - turnEndNanos >= 0;
   }
 
-  /** Returns a test, for the handler's thread, of whether the next delivery must end. */
+  /**
+   * Returns a test, for the handler's thread, of whether the next delivery must end. A delivery has
+   * at least one tick, because a slow read or attempt marker can use up the whole turn. Each such
+   * round trip would otherwise be followed by only one handler call.
+   */
   LongPredicate endOfDelivery(long now) {
     if (!keys.isActive()) {
       return later -> false;
     }
     long untilDue = slice.position() < keys.ahead() ? 0 : keys.nanosUntilDue(now);
-    long endNanos = now + Math.max(untilDue, turnEndNanos - now);
+    long endNanos = now + Math.max(Timings.TICK_NANOS, Math.max(untilDue, turnEndNanos - now));
     return later -> later - endNanos >= 0;
   }
 

@@ -8,6 +8,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.consumer.call.ConsumeCall;
+import io.raftlog.internal.consumer.call.Timings;
 import io.raftlog.internal.format.entry.KeyProgress;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.support.SliceFilter;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -110,6 +112,19 @@ class PassReadsTest {
         .singleElement()
         .returns(10L, KeyProgress.Key::first)
         .returns(12L, KeyProgress.Key::last);
+  }
+
+  /** Regression: on a slow link, each attempt marker for 16 records was followed by one call. */
+  @Test
+  void shouldGiveADeliveryTimeAlthoughItsTurnHasEndedBeforeItBegins() {
+    park(record(10, "a"), 1);
+    runAhead(record(20, "a"));
+    stepAt(1);
+    long start = TimeUnit.SECONDS.toNanos(2);
+
+    LongPredicate mustEnd = slice.turns.endOfDelivery(start);
+
+    assertThat(mustEnd).rejects(start + 1).accepts(start + Timings.TICK_NANOS);
   }
 
   private void park(LogRecord record, int seconds) {
