@@ -201,6 +201,8 @@ public final class Write<T extends @Nullable Object> {
 
   private void decide(@Nullable Throwable cause) {
     account.remove(this);
+    // Release the source only now. Until the removal, it may be the only sign of the success.
+    source = null;
     decided.complete(cause);
     if (entry != null) {
       entry.decided(cause);
@@ -213,7 +215,6 @@ public final class Write<T extends @Nullable Object> {
     var unused =
         sent.whenComplete(
             (result, thrown) -> {
-              source = null;
               if (thrown == null) {
                 succeed(result);
               } else {
