@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("long")
 @Tag("full")
+@Tag("alone")
 class OperatorDrillTest {
   private static final int PROBLEM_FOUND = 5;
 
