@@ -32,7 +32,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A network failure can make a slice suspect too. A batch handler with slow calls would then
  * fall far behind, so it gets small batches once it has spent {@link Timings#SLOW_HANDLER_NANOS} on
  * the first records. If such a batch ends the process, the next owner delivers all its records one
- * at a time.
+ * at a time. Once the markers have taken {@link Timings#SLOW_NANOS}, each further marker covers as
+ * many records as have succeeded so far, in any number of deliveries. The examination then ends
+ * after a few more writes, and each crash still halves the distance to its record.
  *
  * <p>The suspicion against a record ends when a call with it returns or throws. A close that stops
  * waiting for a call still stores a clean marker, provided that a majority is running.
@@ -119,6 +121,9 @@ final class Attempts {
   /** The total time spent on storing attempts in the log before suspect records were delivered. */
   private long markerWriteNanos;
 
+  /** No further marker is needed until this many suspect records have succeeded. */
+  private int coveredSuspects;
+
   Attempts(ConsumeCall call) {
     this.call = call;
   }
@@ -196,7 +201,9 @@ final class Attempts {
    * the process.
    */
   boolean isSuspect(long offset) {
-    return isExamining(offset) && !(last.offset == offset && last.ending == Ending.SURVIVED);
+    return isExamining(offset)
+        && succeededSuspects >= coveredSuspects
+        && !(last.offset == offset && last.ending == Ending.SURVIVED);
   }
 
   /**
@@ -215,6 +222,9 @@ final class Attempts {
 
   /** Returns the maximum number of suspect records for the next handler call. */
   int suspectsPerCall(long offset) {
+    if (succeededSuspects < coveredSuspects && failedAttempts(offset) == 0) {
+      return coveredSuspects - succeededSuspects;
+    }
     if (succeededSuspects < SMALL_BATCH || !isSuspect(offset) || failedAttempts(offset) > 0) {
       return 1;
     }
@@ -228,13 +238,30 @@ final class Attempts {
         : 1;
   }
 
+  /** Returns the marker to store before a delivery that begins with a suspect record. */
+  AttemptMarker markerForDelivery(long offset, int records) {
+    return records > 1 || sharesMarkers()
+        ? new AttemptMarker(AttemptMarker.Kind.WORKING, 0)
+        : new AttemptMarker(AttemptMarker.Kind.CALLING, failedAttempts(offset) + 1);
+  }
+
+  private boolean sharesMarkers() {
+    return succeededSuspects >= SMALL_BATCH && markerWriteNanos >= Timings.SLOW_NANOS;
+  }
+
   void markerStored(long nanos) {
+    if (sharesMarkers()) {
+      coveredSuspects = 2 * succeededSuspects;
+    }
     markerWriteNanos += nanos;
   }
 
-  void suspectsSucceeded(int records, long nanos) {
-    succeededSuspects += records;
-    succeededSuspectsNanos += nanos;
+  /** Counts the handled records of a delivery that began at an offset, if they were examined. */
+  void succeeded(long offset, int records, long nanos) {
+    if (isExamining(offset)) {
+      succeededSuspects += records;
+      succeededSuspectsNanos += nanos;
+    }
   }
 
   /** Whether the process ended or lost its lease during the last attempt for a record. */

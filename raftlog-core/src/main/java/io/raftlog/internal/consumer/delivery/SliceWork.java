@@ -208,14 +208,9 @@ public final class SliceWork {
       deliver(slice, records.subList(0, count));
       return true;
     }
-    AttemptMarker marker =
-        count == 1
-            ? new AttemptMarker(
-                AttemptMarker.Kind.CALLING, slice.attempts.failedAttempts(first.offset()) + 1)
-            : new AttemptMarker(AttemptMarker.Kind.WORKING, 0);
     steps.storeMarker(
         slice,
-        marker,
+        slice.attempts.markerForDelivery(first.offset(), count),
         () -> {
           slice.attempts.markerStored(call.nowNanos() - now);
           deliver(slice, records.subList(0, count));
@@ -329,6 +324,7 @@ public final class SliceWork {
     int records = slice.dropHandled();
     if (hasAdvanced) {
       fitness.succeeded();
+      slice.attempts.succeeded(first, records, call.nowNanos() - delivery.queuedNanos);
     }
     if (failed == null) {
       countAbandonedCall.run();
@@ -342,9 +338,6 @@ public final class SliceWork {
       suspects.end(slice);
     } else if (!slice.isRetired()) {
       Slice.State next = slice.state();
-      if (hasAdvanced) {
-        slice.attempts.suspectsSucceeded(records, call.nowNanos() - delivery.queuedNanos);
-      }
       steps.storeMarker(
           slice,
           hasAdvanced ? AttemptMarker.NONE : slice.attempts.marker(slice.position()),
