@@ -537,6 +537,7 @@ final class LeaderLogic {
           return p != null
               && isPreferred(p, nowNanos)
               && leader.hasHeard(node, nowNanos - state.config.heartbeatNanos())
+              && !state.reluctance.hasRecentlyTried(node, nowNanos)
               && isEligible.test(node);
         },
         false,

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  *       reluctant, once one has caught up. Reluctant replicas therefore never pass leadership among
  *       themselves.
  *   <li>It does not hand back if the application named it as the target of a transfer.
+ *   <li>It does not soon hand back to the same voter again, because that voter may be in a crash
+ *       loop. Each crash of a leader stops all appends until the next election.
  * </ol>
  *
  * <p>The wait follows the pre-vote, because only then does the replica know that an election is
@@ -46,7 +48,12 @@ final class Reluctance {
    */
   private static final int MAX_DOUBLINGS = 7;
 
+  /** The minimum time between two hand-backs to the same voter, in election timeouts. */
+  private static final int REPEAT_TIMEOUTS = 30;
+
   private static final long NO_TERM = -1;
+
+  private record HandBack(NodeId target, long nanos) {}
 
   private final CoreConfig config;
 
@@ -68,8 +75,11 @@ final class Reluctance {
    */
   private long yieldedTerm = NO_TERM;
 
-  /** The target of the last transfer attempt; cleared once that node is seen to lead. */
-  private @Nullable NodeId successor;
+  /** The last transfer attempt; cleared once its target is seen to lead. */
+  private @Nullable HandBack attempt;
+
+  /** The last attempt whose target was seen to lead. */
+  private @Nullable HandBack completed;
 
   private int attempts;
   private long retryNanos;
@@ -122,18 +132,26 @@ final class Reluctance {
    * the transfer.
    */
   boolean isBackingOff(long nowNanos) {
-    return successor != null && nowNanos - retryNanos < 0;
+    return attempt != null && nowNanos - retryNanos < 0;
+  }
+
+  /** Whether a voter has recently received leadership from this replica, and has lost it again. */
+  boolean hasRecentlyTried(NodeId voter, long nowNanos) {
+    return completed != null
+        && completed.target.equals(voter)
+        && nowNanos - completed.nanos < REPEAT_TIMEOUTS * config.electionTimeoutNanos();
   }
 
   void attempted(NodeId target, long nowNanos) {
-    attempts = successor == null ? 1 : Math.min(attempts + 1, MAX_DOUBLINGS);
-    successor = target;
+    attempts = attempt == null ? 1 : Math.min(attempts + 1, MAX_DOUBLINGS);
+    attempt = new HandBack(target, nowNanos);
     retryNanos = nowNanos + (config.electionTimeoutNanos() << attempts);
   }
 
   void onFollowing(@Nullable NodeId leader) {
-    if (leader != null && leader.equals(successor)) {
-      successor = null;
+    if (attempt != null && attempt.target.equals(leader)) {
+      completed = attempt;
+      attempt = null;
     }
   }
 }
