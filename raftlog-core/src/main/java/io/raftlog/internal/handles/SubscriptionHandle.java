@@ -24,6 +24,7 @@ import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.Subscribed;
 import io.raftlog.internal.shared.Printable;
+import io.raftlog.internal.shared.subscriptions.SubscriptionKind;
 import io.raftlog.internal.subscription.RecordSource;
 import io.raftlog.internal.subscription.Subscriptions;
 import io.raftlog.internal.support.Futures;
@@ -169,11 +170,12 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   /**
    * Finishes a successful claim, and returns this handle. A new subscription that starts at the
    * earliest record first commits the log's current start offset, because the log may have been
-   * trimmed during the claim.
+   * trimmed during the claim. A replay bookmark stays behind, because only its position reports
+   * that the trim may have deleted pending dead letters.
    */
   private CompletableFuture<Subscription> begin(boolean isNew, RecordSource start) {
     log.positions().claimed(id, this);
-    return isNew && start.beginsAtEarliest()
+    return isNew && start.beginsAtEarliest() && id.kind() != SubscriptionKind.BOOKMARK
         ? start.firstOffset().thenCompose(this::commit).thenApply(done -> this)
         : CompletableFuture.completedFuture(this);
   }
