@@ -33,6 +33,8 @@ final class FollowerProgress {
     SNAPSHOT
   }
 
+  private static final int MAX_UNSETTLED_BEATS = 20;
+
   private Member member;
   private Mode mode = Mode.PROBE;
   private long nextIndex;
@@ -42,6 +44,9 @@ final class FollowerProgress {
   private final InFlightWindow window = new InFlightWindow();
   private long catchUpTarget = Long.MAX_VALUE;
   private boolean caughtUp;
+
+  /** How many more heartbeat intervals the follower must stay caught up to count as settled. */
+  private int unsettledBeats;
 
   /** When the follower last responded in this term; initially the time of the leader's election. */
   private long lastContactNanos;
@@ -495,6 +500,20 @@ final class FollowerProgress {
 
   boolean isCaughtUp() {
     return caughtUp;
+  }
+
+  /** Updates {@link #isSettled}. Called after each {@link #measureCatchUp}. */
+  void measureSettling(boolean isResponding) {
+    int beats = isResponding ? unsettledBeats + (caughtUp ? -1 : 1) : 0;
+    unsettledBeats = Math.max(0, Math.min(MAX_UNSETTLED_BEATS, beats));
+  }
+
+  /**
+   * Whether the follower has been caught up for as long as it was behind, up to a limit. Until then
+   * its disk may be busy with other logs, and would delay the vote that a new leader must store.
+   */
+  boolean isSettled() {
+    return unsettledBeats == 0;
   }
 
   /**

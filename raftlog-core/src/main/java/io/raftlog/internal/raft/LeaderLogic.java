@@ -108,7 +108,11 @@ final class LeaderLogic {
     }
     if (nowNanos - leader.catchUpMeasuredNanos >= state.config.heartbeatNanos()) {
       leader.catchUpMeasuredNanos = nowNanos;
-      leader.tracker.followers().forEach(p -> p.measureCatchUp(state.commitIndex()));
+      for (FollowerProgress p : leader.tracker.followers()) {
+        p.measureCatchUp(state.commitIndex());
+        p.measureSettling(
+            leader.hasHeard(p.node(), nowNanos - state.config.electionTimeoutNanos()));
+      }
     }
     if (ownTermCommitted()) {
       leader.changes.recordCommitIndex(nowNanos);
@@ -537,6 +541,7 @@ final class LeaderLogic {
           return p != null
               && isPreferred(p, nowNanos)
               && leader.hasHeard(node, nowNanos - state.config.heartbeatNanos())
+              && p.isSettled()
               && !state.reluctance.hasRecentlyTried(node, nowNanos)
               && isEligible.test(node);
         },

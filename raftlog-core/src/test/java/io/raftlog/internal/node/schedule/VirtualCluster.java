@@ -77,7 +77,7 @@ final class VirtualCluster {
     boolean ignoresTransfers;
     boolean isDiskHung;
 
-    /** Whether writes wait in {@link #slowWrites} until the next heartbeat. */
+    /** Whether writes wait in {@link #slowWrites} until the next heartbeat without a hang. */
     boolean isDiskSlow;
 
     final List<Runnable> slowWrites = new ArrayList<>();
@@ -240,7 +240,7 @@ final class VirtualCluster {
       network.forEach(Runnable::run);
       network.clear();
       for (Host host : hosts) {
-        if (now % BEAT == 0) {
+        if (now % BEAT == 0 && !host.isDiskHung) {
           host.slowWrites.forEach(Runnable::run);
           host.slowWrites.clear();
         }
