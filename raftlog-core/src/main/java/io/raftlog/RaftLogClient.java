@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * BackpressureException}. A call that a member accepts but does not answer fails within about a
  * second after its timeout: a write with {@link AppendOutcomeUnknownException}, and a read or query
  * with {@link NoLeaderException}. A read waits longer while the connection is transferring records
- * or is congested. A write's timeout starts again when the write is sent, so a queued write can
+ * or is congested. A sent write gets back the time that it has queued behind other calls, so it can
  * take twice as long. A {@link Producer}'s append and a commit with results keep waiting.
  *
  * <p>Across a failover, each log's plain appends and commands keep their order, and a fenced

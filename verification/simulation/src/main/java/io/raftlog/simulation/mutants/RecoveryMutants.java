@@ -41,7 +41,7 @@ public final class RecoveryMutants {
                   "a queued write keeps its deadline when it is sent",
                   "each write of a backlog takes effect, fails and is retried",
                   "remote/client/LogChannel.java",
-                  "isRead ? call.calledNanos : call.sentNanos",
+                  "isRead ? call.calledNanos : call.sentNanos - call.outageNanos",
                   "call.calledNanos")
               .andRecoversUnderLoad(),
           Mutant.of(
