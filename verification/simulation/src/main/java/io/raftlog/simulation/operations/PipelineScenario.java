@@ -151,7 +151,8 @@ public final class PipelineScenario {
   private void strike() {
     script.sleep(random.exponential(Site.SECOND));
     List<NodeProcess> members = site.running();
-    if (members.isEmpty()) {
+    // The only client may just have been removed, and the next step replaces it.
+    if (members.isEmpty() || consumers().isEmpty()) {
       return;
     }
     NodeProcess member = random.pick(members);
