@@ -10,10 +10,12 @@ import io.raftlog.spi.ClientChannel;
 import io.raftlog.spi.ClientDialer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests where a new subscription begins if the log is trimmed while its claim is on the way. */
+@Tag("slow")
 class ClaimDuringTrimTest {
   private final ServedCluster cluster = new ServedCluster(TestCluster.calm().build());
   private final RaftLog log = cluster.node("n1").log(LOG);
