@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.internal.cluster.GossipInbox;
+import io.raftlog.internal.format.entry.KeyProgress;
 import io.raftlog.internal.format.message.AppendRequest;
 import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.internal.format.wire.Addressed;
@@ -77,7 +78,7 @@ class MemberLevelsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 4, 15})
+  @ValueSource(ints = {0, 4, FeatureLevels.LAST_RELEASE - 1})
   void shouldStayUnreadyBesideBuildsBeforeTheLastRelease(int level) {
     RaftLogNode updated = start("n1", Envelope::featureLevel);
     start("n2", sent -> level);
@@ -92,62 +93,47 @@ class MemberLevelsTest {
   }
 
   @Test
-  void shouldRewindBesideTheLastReleaseWithoutEndingTheRollback() {
-    start("n1", Envelope::featureLevel);
-    start("n2", sent -> Math.min(FeatureLevels.LAST_RELEASE, sent.featureLevel()));
-    start("n3", sent -> Math.min(FeatureLevels.LAST_RELEASE, sent.featureLevel()));
+  void shouldRewindUnderALeaderThatHasNotHeardFromAMember() {
+    RaftLogNode node = startWithASilentMember();
     awaitAppends();
-    RaftLog log = nodes.get(0).log("log");
+    RaftLog log = node.log("log");
     get(log.subscription("mails")).close();
 
     get(log.rewind("mails", StartAt.earliest()));
 
-    assertThat(nodes.get(0).usedFeatureLevel("log")).hasValue(16);
+    assertThat(node.usedFeatureLevel("log")).hasValue(FeatureLevels.REWINDS);
   }
 
   @Test
-  void shouldRewindOnlyOnceTheLeaderHasHeardFromAllMembers() {
-    startWithASilentMember();
-    awaitAppends();
-    RaftLog log = nodes.get(0).log("log");
-    get(log.subscription("mails")).close();
-
-    TestCluster.failure(log.rewind("mails", StartAt.earliest()), BackpressureException.class);
-    assertThat(nodes).allMatch(node -> node.usedFeatureLevel("log").orElseThrow() == 13);
-
-    levelOfLeader = FeatureLevels.LAST_RELEASE;
-    // The call is rejected until this member has learned the new level from a message.
-    await()
-        .atMost(SOON)
-        .ignoreExceptions()
-        .untilAsserted(() -> get(log.rewind("mails", StartAt.earliest())));
-    assertThat(nodes.get(0).usedFeatureLevel("log")).hasValue(16);
-  }
-
-  @Test
-  void shouldLetAKeyWaitAloneOnlyOnceTheLeaderHasHeardFromAllMembers() {
+  void shouldLetManyKeysWaitOnlyOnceTheLeaderHasHeardFromAllMembers() {
     RaftLogNode node = startWithASilentMember();
-    awaitAppends();
+    RaftLog log = node.log("log");
+    int keys = 4 * KeyProgress.FEW_KEYS;
+    for (int key = 0; key < keys; key++) {
+      get(log.append("tenants", key, Message.ofText("down").withTextKey("tenant-" + key)));
+    }
+    get(log.append("tenants", keys, Message.ofText("up").withTextKey("healthy")));
     ConsumerFeed feed =
-        node.log("log")
-            .consume(
-                "g",
-                ConsumeOptions.DEFAULT.withSlices(2),
-                record -> {
-                  if (record.offset() == 0) {
-                    throw RetryLaterException.forKey("no endpoint", Duration.ZERO);
-                  }
-                });
-    await().atMost(SOON).until(() -> feed.status().state() == ConsumerStatus.State.BLOCKED);
-    assertThat(feed.status().problem()).contains("the whole slice waits", "feature level 16");
-    assertThat(node.usedFeatureLevel("log")).hasValue(13);
+        log.consume(
+            "g",
+            ConsumeOptions.DEFAULT.withSlices(2),
+            record -> {
+              if (record.text().equals("down")) {
+                throw RetryLaterException.forKey("no endpoint", Duration.ofHours(1));
+              }
+            });
+    await().atMost(SOON).until(() -> feed.status().problem().contains("feature level 17"));
+    await()
+        .atMost(SOON)
+        .until(() -> node.usedFeatureLevel("log").orElseThrow() == FeatureLevels.WAITING_KEYS);
+    assertThat(feed.status().handled()).isZero();
 
     levelOfLeader = FeatureLevels.LAST_RELEASE;
 
+    await().atMost(SOON).until(() -> feed.status().handled() == 1);
     await()
         .atMost(SOON)
-        .until(
-            () -> feed.status().handled() == 2 && node.usedFeatureLevel("log").orElseThrow() == 16);
+        .until(() -> node.usedFeatureLevel("log").orElseThrow() == FeatureLevels.MANY_WAITING_KEYS);
   }
 
   /**

@@ -76,11 +76,7 @@ class EarlierBuildTest {
 
       String expected = transcript(earlier, earlier);
 
-      // This command line adds the kind of a problem, which the earlier endpoint does not send.
-      String problem = "\"problem\":\"\",";
-      assertThat(transcript(current, earlier))
-          .as("with the earlier endpoint")
-          .isEqualTo(expected.replace(problem, problem + "\"problemKind\":\"NONE\","));
+      assertThat(transcript(current, earlier)).as("with the earlier endpoint").isEqualTo(expected);
       assertThat(transcript(earlier, current))
           .as("with the earlier command line")
           .isEqualTo(expected);

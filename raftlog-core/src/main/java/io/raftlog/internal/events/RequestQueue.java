@@ -202,7 +202,7 @@ public final class RequestQueue {
     }
     last.requests.add(pending);
     last.bytes += pending.request.bytes();
-    last.isOpen = last.requests.size() < backend.maxRequestsPerCall();
+    last.isOpen = last.requests.size() < RequestBatch.MAX_REQUESTS;
   }
 
   private void sendWaiting(Lane lane) {

@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class OutdatedPeers {
   static final String REMEDY =
-      "a member runs a build of raftlog below feature level %s, which cannot be updated one member at a time; stop all members, then start this version on the same directories"
-          .formatted(FeatureLevels.LAST_RELEASE);
+      "a member runs a build of raftlog before release %s, which cannot be updated one member at a time; stop all members, then start this version on the same directories"
+          .formatted(FeatureLevels.LAST_RELEASE_COMMIT);
 
   /** The connected peers that have reported a level of their own that is too low. */
   private final Set<NodeId> outdated = ConcurrentHashMap.newKeySet();

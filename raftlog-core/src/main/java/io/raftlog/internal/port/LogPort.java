@@ -14,7 +14,6 @@ import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.support.SliceFilter;
 import java.util.Collection;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -59,9 +58,8 @@ public interface LogPort {
   PositionTable positions();
 
   /**
-   * Returns how many keys of the log may wait. The result is 0 while a member may lack feature
-   * level 16, and {@code KeyProgress.FEW_KEYS}, which each slice may always have, while one may
-   * lack level 17.
+   * Returns how many keys of the log may wait. The result is {@code KeyProgress.FEW_KEYS}, which
+   * each slice may always have, while a member may lack feature level 17.
    */
   int maxWaitingKeys();
 
@@ -114,11 +112,11 @@ public interface LogPort {
 
   /**
    * Returns a time that the leader's clock has shown during this call, as a record's timestamp
-   * would. The result is empty if the leader, or a client's member, runs release 1d9a06dbd.
+   * would.
    *
    * @param linearizable the options of the read that reaches the leader
    */
-  CompletableFuture<OptionalLong> leaderMillis(ReadOptions linearizable);
+  CompletableFuture<Long> leaderMillis(ReadOptions linearizable);
 
   /** See {@link io.raftlog.RaftLog#offsetAt}. */
   CompletableFuture<Long> offsetAt(long epochMillis);

@@ -81,11 +81,7 @@ public final class Offsets {
   private CompletableFuture<Long> timestampOf(Moment given) {
     long askedNanos = given.nowNanos().getAsLong();
     return log.leaderMillis(catchingUp())
-        .thenApply(
-            millis ->
-                millis.isPresent()
-                    ? given.byLeadersClock(millis.getAsLong(), askedNanos)
-                    : given.wallMillis());
+        .thenApply(millis -> given.byLeadersClock(millis, askedNanos));
   }
 
   /**

@@ -1,20 +1,8 @@
 package io.raftlog.internal.support;
 
-import static io.raftlog.internal.shared.ProblemTexts.COUNT_CHANGE;
-import static io.raftlog.internal.shared.ProblemTexts.COUNT_CHANGE_WAIT;
-import static io.raftlog.internal.shared.ProblemTexts.DELAYED;
-import static io.raftlog.internal.shared.ProblemTexts.EXAMINING;
-import static io.raftlog.internal.shared.ProblemTexts.HUNG;
-import static io.raftlog.internal.shared.ProblemTexts.HUNG_BATCH;
-import static io.raftlog.internal.shared.ProblemTexts.RETRY_LATER;
-import static io.raftlog.internal.shared.ProblemTexts.UNFIT;
-import static io.raftlog.internal.shared.ProblemTexts.UNFIT_STANDBY;
-import static io.raftlog.internal.shared.ProblemTexts.WARNING;
-
 import io.raftlog.ProblemKind;
 import io.raftlog.RetryLaterException;
 import io.raftlog.UnfitInstanceException;
-import io.raftlog.internal.shared.ProblemTexts;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.OptionalLong;
@@ -24,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * Describes why a consumer or one of its slices (the group's equivalent of partitions) is not
  * advancing, and what an operator can do.
  *
- * @param text begins with the prefix of its kind, if that kind has one; see {@link ProblemTexts}
  * @param offset the record that an operator may skip; empty if a skip could lose a good record
  * @param isBlocking false if the work continues elsewhere, the record is in a short retry, or the
  *     work will continue once the record goes to the dead-letter log
@@ -32,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 public record ConsumerProblem(
     ProblemKind kind, String text, OptionalLong offset, boolean isBlocking) {
   public static final int MAX_CHARS = 400;
+
+  private static final String UNFIT = "this instance is unfit: ";
 
   /** The space that {@link #waitingUntil} needs. */
   private static final int WAITING_UNTIL_CHARS = 80;
@@ -42,7 +31,7 @@ public record ConsumerProblem(
   public static final ConsumerProblem DELAY =
       notice(
           ProblemKind.DELAYED,
-          DELAYED + " of the next record, as set with withDelay (delay in Spring)");
+          "waiting for the delay of the next record, as set with withDelay (delay in Spring)");
 
   /**
    * Orders problems by urgency: blocking problems first, and then by the offset of the record that
@@ -82,13 +71,13 @@ public record ConsumerProblem(
   }
 
   public static ConsumerProblem warning(String text) {
-    return notice(ProblemKind.WARNING, WARNING + text);
+    return notice(ProblemKind.WARNING, "warning: " + text);
   }
 
   public static ConsumerProblem examining(int slice) {
     return notice(
         ProblemKind.EXAMINING,
-        EXAMINING
+        "examining slice "
             + slice
             + ": its previous owner ended or lost its lease, so records are delivered one at a time in case one of them caused that");
   }
@@ -96,15 +85,14 @@ public record ConsumerProblem(
   public static ConsumerProblem awaitsCountChange(int stored, int wanted) {
     return notice(
         ProblemKind.SLICE_COUNT_CHANGE,
-        COUNT_CHANGE_WAIT
-            + "from %s to %s. Finish the rolling update, so that all instances have the same withSlices (concurrency in Spring). If they already do, see the status of the instance that owns the slices"
-                .formatted(stored, wanted));
+        "idle until the slice count changes from %s to %s. Finish the rolling update, so that all instances have the same withSlices (concurrency in Spring). If they already do, see the status of the instance that owns the slices"
+            .formatted(stored, wanted));
   }
 
   public static ConsumerProblem countChange(String cause) {
     return notice(
         ProblemKind.SLICE_COUNT_CHANGE,
-        COUNT_CHANGE + "because it cannot change the slice count yet: " + cause);
+        "handles all records alone, because it cannot change the slice count yet: " + cause);
   }
 
   /**
@@ -113,17 +101,16 @@ public record ConsumerProblem(
    */
   public static ConsumerProblem hung(long firstOffset, long lastOffset) {
     String text =
-        HUNG
-            + ". A thread dump shows why; set withHandlerTimeout (handlerTimeout in Spring) to retry such calls";
+        "the handler has not returned for a minute. A thread dump shows why; set withHandlerTimeout (handlerTimeout in Spring) to retry such calls";
     return firstOffset == lastOffset
         ? new ConsumerProblem(ProblemKind.HUNG_HANDLER, text, OptionalLong.of(firstOffset), true)
         : blocking(
             ProblemKind.HUNG_HANDLER,
-            HUNG_BATCH + "%s to %s: %s".formatted(firstOffset, lastOffset, text));
+            "batch of offsets %s to %s: %s".formatted(firstOffset, lastOffset, text));
   }
 
   public static ConsumerProblem retryLater(long offset, String reason, boolean isBlocking) {
-    String text = RETRY_LATER + " at offset %s: %s".formatted(offset, reason);
+    String text = "retry later at offset %s: %s".formatted(offset, reason);
     return new ConsumerProblem(ProblemKind.ENVIRONMENT, text, OptionalLong.empty(), isBlocking);
   }
 
@@ -147,7 +134,7 @@ public record ConsumerProblem(
             ? retryLater(offset, reason, true)
             : notice(
                 ProblemKind.WAITING_KEYS,
-                ProblemTexts.WAITING_KEYS + " at offset %s: %s".formatted(offset, reason));
+                "retry later for a key at offset %s: %s".formatted(offset, reason));
     return problem.withSuffix(suffix.formatted(keys, slice, limit), MAX_CHARS);
   }
 
@@ -179,7 +166,7 @@ public record ConsumerProblem(
   public static ConsumerProblem reported(RetryLaterException cause) {
     return cause instanceof UnfitInstanceException
         ? blocking(ProblemKind.INSTANCE, UNFIT + cause.getMessage())
-        : blocking(ProblemKind.ENVIRONMENT, RETRY_LATER + ": " + cause.getMessage());
+        : blocking(ProblemKind.ENVIRONMENT, "retry later: " + cause.getMessage());
   }
 
   /**
@@ -189,6 +176,6 @@ public record ConsumerProblem(
   public static ConsumerProblem unfit(String cause, boolean hasSlices) {
     return hasSlices
         ? blocking(ProblemKind.INSTANCE, UNFIT + cause)
-        : notice(ProblemKind.INSTANCE, UNFIT_STANDBY + cause);
+        : notice(ProblemKind.INSTANCE, "leaves its slices to other instances: " + cause);
   }
 }

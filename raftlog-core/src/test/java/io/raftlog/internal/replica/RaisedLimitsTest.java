@@ -6,7 +6,8 @@ import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.message.TrimRequest;
 import io.raftlog.internal.replica.port.FeatureLevels;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a follower's request to raise the limits of the producer table. */
 class RaisedLimitsTest {
@@ -20,9 +21,10 @@ class RaisedLimitsTest {
           .orElseThrow()
           .replica;
 
-  @Test
-  void shouldWaitUntilTheLeaderHasStoredTheLimits() {
-    dropRequests(FeatureLevels.OWN);
+  @ParameterizedTest
+  @ValueSource(ints = {FeatureLevels.LAST_RELEASE, FeatureLevels.OWN})
+  void shouldWaitUntilTheLeaderHasStoredTheLimits(int levelOfMembers) {
+    dropRequests(levelOfMembers);
     CompletableFuture<Long> call = follower.trims().raiseSettings(RAISED, cluster.now());
     cluster.run(5 * Configs.ELECTION_NANOS);
     assertThat(call).isNotDone();
@@ -32,16 +34,6 @@ class RaisedLimitsTest {
 
     assertThat(call).isCompleted();
     assertThat(follower.members().committed().settings()).isEqualTo(RAISED);
-  }
-
-  @Test
-  void shouldNotFailUnderALeaderOfTheLastRelease() {
-    dropRequests(FeatureLevels.LAST_RELEASE);
-
-    CompletableFuture<Long> call = follower.trims().raiseSettings(RAISED, cluster.now());
-    cluster.run(5 * Configs.ELECTION_NANOS);
-
-    assertThat(call).isCompleted();
   }
 
   private void dropRequests(int levelOfMembers) {

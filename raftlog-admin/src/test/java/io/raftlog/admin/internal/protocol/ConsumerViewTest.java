@@ -12,12 +12,10 @@ class ConsumerViewTest {
       delimiter = '|',
       textBlock =
           """
-          {"problem":"no prefix","problemKind":"INSTANCE"}          | INSTANCE
-          {"problem":"retry later: down"}                           | ENVIRONMENT
-          {"problem":""}                                            | NONE
-          {"problem":"no prefix","problemKind":"OF_A_NEWER_MEMBER"} | OTHER
+          {"problem":"why","problemKind":"INSTANCE"}          | INSTANCE
+          {"problem":"why","problemKind":"OF_A_NEWER_MEMBER"} | OTHER
           """)
-  void shouldDeriveTheKindFromTheTextOnlyWithoutAKnownKind(String json, ProblemKind expected) {
+  void shouldReadAnUnknownKindAsOther(String json, ProblemKind expected) {
     NodeView.Consumer consumer = Protocol.JSON.fromJson(json, NodeView.Consumer.class);
 
     assertThat(consumer.problemKind()).isEqualTo(expected);

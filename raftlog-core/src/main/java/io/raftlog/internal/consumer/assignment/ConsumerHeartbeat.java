@@ -8,7 +8,6 @@ import io.raftlog.ProblemKind;
 import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.format.wire.ConsumerDetails;
-import io.raftlog.internal.shared.ProblemTexts;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -43,8 +42,7 @@ import java.util.TreeMap;
  *       slices.
  * </ol>
  *
- * <p>The encoding ends with four sections. Release 1d9a06dbd omits the trailing sections that hold
- * only default values, so a reader accepts their absence.
+ * <p>The encoding ends with four sections:
  *
  * <ol>
  *   <li>Each consumer's instance and connection epoch, which are needed for the consumers of
@@ -53,10 +51,6 @@ import java.util.TreeMap;
  *   <li>The {@code isLast} flag.
  *   <li>A protobuf extension, to which all new fields belong; see {@link ConsumerDetails}.
  * </ol>
- *
- * <p>Release 1d9a06dbd neither sends a problem's kind nor forwards it for its clients. It derives
- * the kind from the problem's text, so the prefixes in {@link ProblemTexts} are part of this
- * format.
  *
  * @param session an id that changes each time the sender starts
  * @param stampNanos the sender's monotonic clock, which orders the heartbeats of a session
@@ -233,20 +227,17 @@ public record ConsumerHeartbeat(
             assignment ->
                 new SliceAssignment(
                     assignment.readLong(), assignment.readLong(), readSlices(assignment)));
-    if (in.available() == 0) {
-      return new ConsumerHeartbeat(session, stampNanos, echo, entries, assignments);
-    }
     List<Entry> named = new ArrayList<>();
     for (Entry entry : entries) {
       named.add(entry.of(new NodeId(in.readUTF()), in.readLong()));
     }
-    for (int i = 0; i < named.size() && in.available() > 0; i++) {
+    for (int i = 0; i < named.size(); i++) {
       Entry entry = named.get(i);
       if (!in.readBoolean()) {
         named.set(i, new Entry(entry.member().unfit(), entry.status(), entry.attachment()));
       }
     }
-    boolean isLast = in.available() > 0 && in.readBoolean();
+    boolean isLast = in.readBoolean();
     // Ignore an oversized extension instead of rejecting the heartbeat. Otherwise the consumers of
     // a future version with larger extensions would lose their leases.
     if (in.available() > 0
@@ -315,10 +306,18 @@ public record ConsumerHeartbeat(
         deadLetters,
         blockedOffset,
         problem,
-        ProblemTexts.decodeKind(problem, blockedOffset.isPresent()),
+        defaultKind(problem, blockedOffset),
         List.of(),
         Optional.empty(),
         Optional.empty());
+  }
+
+  /** Returns the kind that applies unless the extension has a kind that this version knows. */
+  private static ProblemKind defaultKind(String problem, OptionalLong blockedOffset) {
+    if (problem.isEmpty()) {
+      return ProblemKind.NONE;
+    }
+    return blockedOffset.isPresent() ? ProblemKind.RECORD : ProblemKind.OTHER;
   }
 
   private static List<Integer> toList(BitSet slices) {

@@ -39,7 +39,7 @@ final class KeyLimit {
     }
     int max = call.log().maxWaitingKeys();
     if (max <= KeyProgress.FEW_KEYS) {
-      return "it has a limit of 32 waiting keys until all members have feature level 17";
+      return "it has a limit of 32 waiting keys until all members are known to have feature level 17";
     }
     if (recounts.isDue(call.nowNanos())) {
       PositionTable table = call.log().positions();

@@ -139,12 +139,7 @@ public final class Retries {
     if (call.store().isPresent()) {
       return "the consumer keeps its offsets in a database";
     }
-    if (slice.count == 1) {
-      return "the group has only one slice";
-    }
-    return call.log().maxWaitingKeys() > 0
-        ? null
-        : "some members are not known to have feature level 16";
+    return slice.count == 1 ? "the group has only one slice" : null;
   }
 
   /** Blames a failure on this instance, and returns true, if the application is shutting down. */

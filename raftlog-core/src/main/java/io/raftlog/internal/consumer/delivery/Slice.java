@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only {@code Slice} changes its own state, and it rejects an illegal transition. {@code
  * SliceWork} advances the states. {@code FailureRule} decides what follows a failed call, and
  * {@code Retries} carries that out. {@code Stalls} derives the status from the state, so a problem
- * stays visible for as long as it lasts. {@code ConsumerProblem} writes each problem's text, and
- * derives its kind from that text.
+ * stays visible for as long as it lasts. {@code ConsumerProblem} writes each problem's text.
  *
  * <p>A waiting slice keeps the records that it has read. It drops them, and reads them again later,
  * only while readers hold more than half of the instance's memory budget.

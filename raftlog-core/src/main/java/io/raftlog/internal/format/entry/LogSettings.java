@@ -23,7 +23,7 @@ public record LogSettings(int maxProducers, long producerExpiryNanos) {
 
   /**
    * The idle time after which a quota may evict an id that never expires. It is also the expiry
-   * that the last release stored by default.
+   * that earlier builds stored by default.
    */
   public static final long LONG_IDLE_NANOS = TimeUnit.DAYS.toNanos(7);
 

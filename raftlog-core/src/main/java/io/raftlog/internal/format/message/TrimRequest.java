@@ -10,7 +10,7 @@ import io.raftlog.internal.format.entry.TrimState;
  *
  * @param term the leader's term
  * @param wanted the minimum start offset, or a new retention with the revision that it replaces
- * @param minSettings the minimum producer limits. A leader of the last release ignores them
+ * @param minSettings the minimum producer limits
  */
 public record TrimRequest(long term, TrimState wanted, LogSettings minSettings)
     implements RaftMessage {

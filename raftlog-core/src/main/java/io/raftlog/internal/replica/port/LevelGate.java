@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  * and a peer that has sent nothing counts as {@link FeatureLevels#LAST_RELEASE}.
  *
  * <p>A leader of the last release assumes a lower level for such a peer, and then rejects a whole
- * batch if one of its runs needs level 16. Under that leader the gate holds back level 16 too, or
- * one rewind would block all appends of this node.
+ * batch if one of its runs needs that release's own level. Under that leader the gate holds back
+ * that level too, or one such run would block all appends of this node.
  */
 public final class LevelGate {
   private final IntSupplier usedLevel;
@@ -51,9 +51,18 @@ public final class LevelGate {
     }
   }
 
-  /** Whether a peer is not known to support {@link FeatureLevels#OWN}. */
-  public boolean isBelow(NodeId peer) {
+  private boolean isBelow(NodeId peer) {
     return peersBelow.contains(peer);
+  }
+
+  /** Whether a peer is not known to support a level. */
+  public boolean mayLack(NodeId peer, int level) {
+    return level > FeatureLevels.LAST_RELEASE && isBelow(peer);
+  }
+
+  /** Whether the log may use every level, so that a caller need not compute which it needs. */
+  public boolean isOpen() {
+    return waitsFor(FeatureLevels.OWN).isEmpty();
   }
 
   /** The lowest level of all members. */

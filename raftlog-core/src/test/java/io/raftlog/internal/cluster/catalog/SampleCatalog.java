@@ -50,7 +50,7 @@ public final class SampleCatalog {
         .producerExpiry(Duration.ofHours(14));
   }
 
-  /** Returns the template as the last release stored it, whose default expiry was a week. */
+  /** Returns the template as an earlier build stored it, whose default expiry was a week. */
   public static LogTemplate asLastRelease(LogTemplate template) {
     Membership founders = template.founders();
     LogSettings settings = founders.settings();

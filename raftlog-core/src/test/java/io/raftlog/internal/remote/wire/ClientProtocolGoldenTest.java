@@ -46,14 +46,12 @@ class ClientProtocolGoldenTest {
   }
 
   @Test
-  void shouldKeepTheBytesOfTheLevelsAndFlagsInTheHandshake() {
-    Hello hello = Hello.newBuilder().setFeatureLevel(17).setAcceptsEarlierReuse(true).build();
-    Reply welcome =
-        Reply.newBuilder().setFeatureLevel(17).setWelcome("n1").setAcceptsBulk(true).build();
+  void shouldKeepTheBytesOfTheLevelsInTheHandshake() {
+    Hello hello = Hello.newBuilder().setFeatureLevel(17).build();
+    Reply welcome = Reply.newBuilder().setFeatureLevel(17).setWelcome("n1").build();
 
-    assertThat(HexFormat.of().formatHex(hello.toByteArray())).isEqualTo("3011" + "800501");
-    assertThat(HexFormat.of().formatHex(welcome.toByteArray()))
-        .isEqualTo("2811" + "52026e31" + "c80201");
+    assertThat(HexFormat.of().formatHex(hello.toByteArray())).isEqualTo("3011");
+    assertThat(HexFormat.of().formatHex(welcome.toByteArray())).isEqualTo("2811" + "52026e31");
   }
 
   @Test

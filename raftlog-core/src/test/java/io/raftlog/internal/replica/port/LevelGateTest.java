@@ -3,7 +3,6 @@ package io.raftlog.internal.replica.port;
 import static io.raftlog.internal.replica.port.FeatureLevels.ASSUMED_BY_LAST_RELEASE;
 import static io.raftlog.internal.replica.port.FeatureLevels.LAST_RELEASE;
 import static io.raftlog.internal.replica.port.FeatureLevels.OWN;
-import static io.raftlog.internal.replica.port.FeatureLevels.REWINDS;
 import static io.raftlog.internal.replica.port.FeatureLevels.STORED;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -76,13 +75,13 @@ class LevelGateTest {
   }
 
   @Test
-  void shouldHoldBackLevel16OnlyWhileTheLeaderAssumesALowerLevel() {
+  void shouldHoldBackTheLastReleasesLevelOnlyWhileTheLeaderAssumesALowerLevel() {
     gate.received(envelope(B, APPEND, ASSUMED_BY_LAST_RELEASE));
-    assertThat(gate.waitsFor(REWINDS)).containsExactly(B, C);
-    assertThat(gate.waitsFor(STORED)).isEmpty();
+    assertThat(gate.waitsFor(LAST_RELEASE)).containsExactly(B, C);
+    assertThat(gate.waitsFor(ASSUMED_BY_LAST_RELEASE)).isEmpty();
 
     gate.received(envelope(B, APPEND, LAST_RELEASE));
-    assertThat(gate.waitsFor(REWINDS)).isEmpty();
+    assertThat(gate.waitsFor(LAST_RELEASE)).isEmpty();
   }
 
   @Test
@@ -90,7 +89,7 @@ class LevelGateTest {
     gate.received(envelope(B, APPEND, ASSUMED_BY_LAST_RELEASE));
 
     assertThat(gate.stamp(envelope(B, APPEND, 0)).featureLevel()).isEqualTo(LAST_RELEASE);
-    assertThat(gate.waitsFor(REWINDS)).isEmpty();
+    assertThat(gate.waitsFor(LAST_RELEASE)).isEmpty();
   }
 
   @Test

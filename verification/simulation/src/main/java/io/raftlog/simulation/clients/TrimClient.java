@@ -5,7 +5,6 @@ import io.raftlog.Retention;
 import io.raftlog.internal.format.entry.LogSettings;
 import io.raftlog.internal.format.entry.Membership;
 import io.raftlog.internal.replica.Replica;
-import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.LogImage;
 import io.raftlog.simulation.cluster.ReplicaProcess;
@@ -111,15 +110,11 @@ final class TrimClient {
         replica.trims().raiseSettings(new LogSettings(wanted, 1), process.nowNanos()),
         start -> {
           Membership members = replica.members().committed();
-          if (members != null && members.settings().maxProducers() >= wanted) {
-            world.counters.add("client.limits.raised");
-            return;
-          }
-          // While a member is silent, the leader might run the last release.
           Violation.unless(
-              replica.members().levels().lowest() < FeatureLevels.OWN,
+              members != null && members.settings().maxProducers() >= wanted,
               RULE,
               () -> "maxProducers " + wanted + " is not in " + members);
+          world.counters.add("client.limits.raised");
         });
   }
 
