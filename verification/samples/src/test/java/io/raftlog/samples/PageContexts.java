@@ -35,6 +35,12 @@ final class PageContexts {
           // These two variables are declared with "var", so other samples cannot see them.
           "docs/use/state-machines.md",
           "TypedAnswer<String> held;",
+          "docs/use/changing-events.md",
+          """
+          import com.fasterxml.jackson.annotation.*;
+          import io.raftlog.spring.*;
+          import java.math.BigDecimal;
+          """,
           "docs/use/database.md",
           "javax.sql.DataSource dataSource;",
           "docs/use/spring.md",
@@ -48,6 +54,7 @@ final class PageContexts {
           SPRING
               + """
               interface Warehouse { reactor.core.publisher.Mono<String> reserve(Order order); }
+              record Invoice(Order order) {}
               Warehouse warehouse;
               RaftLogs logs;
               RaftLogTemplate template;
