@@ -214,7 +214,7 @@ class FolderRestoreTest {
   }
 
   @Test
-  void shouldReadEachRecordOnceAcrossARestoreAndWithoutItsPoints() throws IOException {
+  void shouldReadEachHistoryOfARestoredLogWithoutItsPoints() throws IOException {
     cluster.bootstrap("a");
     append(cluster.log("a"), "one");
     backUp();
@@ -224,7 +224,7 @@ class FolderRestoreTest {
     replace(LOG, before, false, "a");
     append(cluster.log("a"), "two");
     Instant end = moment();
-    backUp();
+    String newest = ClusterBackup.addTo(cluster.node("a"), folder).point();
     try (Stream<Path> files = Files.walk(folder.resolve("points"))) {
       List<Path> points = files.filter(Files::isRegularFile).sorted().toList();
       for (Path pruned : points.subList(0, points.size() - 1)) {
@@ -232,9 +232,12 @@ class FolderRestoreTest {
       }
     }
 
-    assertThat(read(null, null)).containsExactly("one", "dropped", "two");
     assertThat(read(Instant.EPOCH, before)).containsExactly("one");
-    assertThat(read(before, end)).containsExactly("dropped", "two");
+    assertThatIOException()
+        .isThrownBy(() -> read(before, end))
+        .withMessageContaining("only its newest history was read");
+    assertThat(read(newest, null, null)).containsExactly("one", "two");
+    assertThat(read("000000000001", null, null)).containsExactly("one", "dropped");
     assertThatIOException()
         .isThrownBy(() -> read(before, end.plusSeconds(3_600)))
         .withMessageContaining("records may be missing");
@@ -259,24 +262,20 @@ class FolderRestoreTest {
   }
 
   @Test
-  void shouldFailAReadOfTheTimeInWhichAClusterWasLost() throws IOException {
+  void shouldReadTheTrimmedRecordsOfARestoredLog() throws IOException {
     cluster.bootstrap("a");
-    append(cluster.log("a"), "one");
-    Instant saved = moment();
+    append(cluster.log("a"), "one", "two");
     backUp();
-    append(cluster.log("a"), "lost");
-    Instant lost = moment();
-    cluster.stop("a");
-    MemoryStorage restored = new MemoryStorage();
-    ClusterBackup.restore(restored, "test", "a", folder);
-    cluster.startOn(restored, "a", "a");
-    cluster.awaitReady();
+    get(cluster.log("a").trimBefore(2));
+    get(cluster.node("a").eraseTrimmed(LOG, 2));
+    backUp();
+    Instant before = moment();
+    backUp();
+    replace(LOG, before, false, "a");
+    append(cluster.log("a"), "three");
     backUp();
 
-    assertThat(read(Instant.EPOCH, saved)).containsExactly("one");
-    assertThatIOException()
-        .isThrownBy(() -> read(saved, lost))
-        .withMessageContaining("when the cluster was replaced");
+    assertThat(read(null, null)).containsExactly("one", "two", "three");
   }
 
   private void backUp() throws IOException {
@@ -294,8 +293,12 @@ class FolderRestoreTest {
   }
 
   private List<String> read(Instant since, Instant until) throws IOException {
+    return read(null, since, until);
+  }
+
+  private List<String> read(String point, Instant since, Instant until) throws IOException {
     List<String> texts = new ArrayList<>();
-    LogBackup.read(folder, LOG, since, until, record -> texts.add(record.text()));
+    LogBackup.read(folder, LOG, point, since, until, record -> texts.add(record.text()));
     return texts;
   }
 

@@ -35,6 +35,10 @@ record Place(NodeView.Log log, long offset, String interpretation) {
           default -> Values.offset(text);
         };
     if (offset > status.endOffset()) {
+      // A mistyped offset must not become a future time, which would mean the end of the log.
+      if (text.matches(Values.EPOCH_MILLIS) && offset <= System.currentTimeMillis()) {
+        return at(cluster, log, text);
+      }
       throw ProblemException.ofOffsetBeyondEnd(log, offset, status.endOffset());
     }
     return new Place(status, offset);
@@ -53,11 +57,11 @@ record Place(NodeView.Log log, long offset, String interpretation) {
 
   private static String spellOut(String text, Instant time) {
     String exact = Values.time(time.toEpochMilli());
-    try {
-      return "%s ago, at %s".formatted(Values.words(Values.duration(text)), exact);
-    } catch (TypeConversionException notAnAge) {
-      return time.isAfter(Instant.now()) ? exact + ", which is in the future" : exact;
+    if (Values.isAge(text)) {
+      return "%s ago, at %s"
+          .formatted(Values.words(Values.duration(Values.withoutAgo(text))), exact);
     }
+    return time.isAfter(Instant.now()) ? exact + ", which is in the future" : exact;
   }
 
   /** Returns the log's status, which includes everything that was committed before this call. */

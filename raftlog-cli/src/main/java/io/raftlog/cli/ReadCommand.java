@@ -40,6 +40,13 @@ final class ReadCommand extends RecordsCommand {
       description = "Read a backup folder instead of a cluster, including trimmed records.")
   @Nullable Path backup;
 
+  @Option(
+      names = "--at",
+      paramLabel = "POINT",
+      description =
+          "With --backup: read the log as it was at this restore point. Default: its newest history.")
+  @Nullable String at;
+
   @Override
   Exit run(Terminal terminal) throws IOException, InterruptedException {
     if (from != null && since != null) {
@@ -55,6 +62,9 @@ final class ReadCommand extends RecordsCommand {
     if (backup != null) {
       return readBackup(backup, terminal);
     }
+    if (at != null) {
+      throw new Failure(Exit.USAGE, "--at needs --backup");
+    }
     long untilMillis = until == null ? Long.MAX_VALUE : until.toEpochMilli();
     Long sinceMillis = since == null ? null : Math.max(0, since.toEpochMilli());
     return print(
@@ -68,10 +78,17 @@ final class ReadCommand extends RecordsCommand {
     if (follow || local || from != null) {
       throw new Failure(Exit.USAGE, "--backup cannot be combined with --follow, --local or --from");
     }
+    if (at != null && !at.matches("[0-9]{12}(-.*)?")) {
+      throw new Failure(
+          Exit.USAGE,
+          "--at %s is not a restore point; use a LAST-POINT of `raftlog verify`, or --until for a time"
+              .formatted(at));
+    }
     AtomicLong left = new AtomicLong(limit);
     FolderRecords.read(
         folder,
         log,
+        at,
         since,
         until,
         record -> {

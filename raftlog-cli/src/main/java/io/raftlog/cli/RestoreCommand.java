@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.ClusterBackup;
+import io.raftlog.internal.backup.folder.Point;
 import io.raftlog.internal.backup.restore.RestoreTime;
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.io.IOException;
@@ -47,10 +48,12 @@ final class RestoreCommand extends Action {
   @Override
   Exit run(Terminal terminal) throws IOException {
     boolean isFolder = Files.isDirectory(backup);
+    VerifyCommand.checkExists(backup);
     if (!isFolder && (at != null || undoTrims)) {
       throw new Failure(
           Exit.USAGE,
-          "--at and --undo-trims need a backup folder, but %s is none".formatted(backup));
+          "--at and --undo-trims need a backup folder, but %s is a file; unpack it if it contains a folder"
+              .formatted(backup));
     }
     if (log == null ? undoTrims : isFolder && at == null) {
       throw new Failure(Exit.USAGE, log == null ? "--undo-trims needs --log" : "--log needs --at");
@@ -85,7 +88,7 @@ final class RestoreCommand extends Action {
       terminal.note("the committed offsets are those of restore point " + point);
       terminal.text(
           "Restore every member with --at %s, and compare the checksums. Then start them all."
-              .formatted(time == null ? point : at));
+              .formatted(time == null ? point : time));
     }
     terminal.text(NewMember.OFFSET_WARNING);
     return Exit.OK;
@@ -93,7 +96,7 @@ final class RestoreCommand extends Action {
 
   /** Returns null if {@code --at} is absent or names a point. */
   private @Nullable Instant time() {
-    if (at == null || at.matches("[0-9]{12}-.*")) {
+    if (at == null || Point.NAME.matcher(at).matches()) {
       return null;
     }
     Instant time;
@@ -104,7 +107,7 @@ final class RestoreCommand extends Action {
           Exit.USAGE,
           "--at %s is neither a restore point nor %s".formatted(at, Values.TIME_FORMATS));
     }
-    if (!at.contains("-")) {
+    if (Values.isAge(at)) {
       throw new Failure(
           Exit.USAGE,
           "--at %s would mean another time for each member; use --at %s"

@@ -1,6 +1,7 @@
 package io.raftlog.cli;
 
 import io.raftlog.admin.internal.protocol.Words;
+import io.raftlog.internal.backup.folder.Point;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DateTimeException;
@@ -22,6 +23,9 @@ import picocli.CommandLine.TypeConversionException;
 final class Values {
   static final String TIME_FORMATS =
       "a date such as 2026-01-31 (midnight UTC), or a time with its UTC offset, such as 2026-01-31T12:00Z or 2026-01-31T13:00+01:00";
+
+  /** A time as JSON has it. Thirteen digits cover the years 2001 to 2286, and exclude seconds. */
+  static final String EPOCH_MILLIS = "[1-9][0-9]{12}";
 
   /** A whole number, with or without the thousands separators that the console prints. */
   private static final String COUNT = "([1-9][0-9]{0,2}(?:,[0-9]{3}){1,6}|[0-9]+)";
@@ -123,14 +127,19 @@ final class Values {
   }
 
   /**
-   * Parses an age, a date, which means midnight UTC, or a time. A time needs its UTC offset,
-   * because the operator, this process and a date could otherwise each imply another time zone.
+   * Parses an age, a date, which means midnight UTC, or a time in any form that raftlog prints. A
+   * time needs its UTC offset, because the operator, this process and a date could otherwise each
+   * imply another time zone.
    */
   static Instant instant(String text) {
     String stripped = text.strip();
+    Matcher point = Point.NAME.matcher(stripped);
     try {
-      if (DURATION.matcher(stripped).matches()) {
-        return Instant.now().minus(duration(text));
+      if (isAge(text)) {
+        return Instant.now().minus(duration(withoutAgo(text)));
+      }
+      if (point.matches() || stripped.matches(EPOCH_MILLIS)) {
+        return Instant.ofEpochMilli(Long.parseLong(point.matches() ? point.group(2) : stripped));
       }
       return text.contains(":")
           ? OffsetDateTime.parse(stripped.replaceFirst(" ", "T").replace(" ", "")).toInstant()
@@ -139,6 +148,15 @@ final class Values {
       throw new TypeConversionException(
           "'%s' is neither an age such as 1h30m nor %s".formatted(text, TIME_FORMATS));
     }
+  }
+
+  /** Whether a text is an age, which means another time whenever it is parsed. */
+  static boolean isAge(String text) {
+    return DURATION.matcher(withoutAgo(text)).matches();
+  }
+
+  static String withoutAgo(String age) {
+    return age.strip().replaceFirst(" ago$", "");
   }
 
   /**

@@ -5,7 +5,7 @@ import io.raftlog.LogBackup;
 import io.raftlog.NodeStartException;
 import io.raftlog.internal.backup.ClusterArchive;
 import io.raftlog.internal.backup.restore.FolderCheck;
-import io.raftlog.internal.backup.restore.FolderPoints;
+import io.raftlog.internal.backup.restore.Period;
 import io.raftlog.spi.StorageException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -20,6 +20,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "verify", description = "Check a stopped node's directory, a backup or an export.")
 final class VerifyCommand extends Action {
+  private static final String MOUNT_ADVICE = "check the path, and that its volume is mounted";
+
   @Parameters(
       paramLabel = "PATH",
       description = "A data directory, a backup folder or file, or an export.")
@@ -29,7 +31,8 @@ final class VerifyCommand extends Action {
   private final List<String> problems = new ArrayList<>();
 
   private @Nullable String checksum;
-  private @Nullable List<FolderPoints.Period> periods;
+  private @Nullable List<Period> periods;
+  private @Nullable List<Period.Writer> clusters;
 
   /**
    * The result of a verification. The checksum equals the one that {@code backup} or {@code export}
@@ -40,18 +43,25 @@ final class VerifyCommand extends Action {
       List<String> problems,
       List<StoredLogs.Summary> logs,
       @Nullable String checksum,
-      @Nullable List<FolderPoints.Period> periods) {}
+      @Nullable List<Period> periods,
+      @Nullable List<Period.Writer> clusters) {}
 
   @Override
   Exit run(Terminal terminal) throws IOException {
+    checkExists(path);
     if (!Files.isDirectory(path)) {
       verifyFile(terminal);
     } else if (FolderCheck.isBackupFolder(path)) {
       verifyFolder(terminal);
+    } else if (Files.notExists(path.resolve("identity"))) {
+      throw new Failure(
+          Exit.FAILED,
+          "%s is not a node's data directory, and has no restore point of a backup folder; %s"
+              .formatted(path, MOUNT_ADVICE));
     } else {
       verifyDirectory(terminal);
     }
-    terminal.data(new Report(problems.isEmpty(), problems, intact, checksum, periods));
+    terminal.data(new Report(problems.isEmpty(), problems, intact, checksum, periods, clusters));
     if (!intact.isEmpty()) {
       StoredLogs.Summary.printTable(intact, terminal);
     }
@@ -64,6 +74,14 @@ final class VerifyCommand extends Action {
     }
     terminal.text("No damage found.");
     return Exit.OK;
+  }
+
+  /** A backup folder is missing while its volume is not mounted. */
+  static void checkExists(Path path) {
+    if (!Files.isDirectory(path) && Files.notExists(path)) {
+      throw new Failure(
+          Exit.FAILED, "%s: no such file or directory; %s".formatted(path, MOUNT_ADVICE));
+    }
   }
 
   private void verifyFile(Terminal terminal) throws FileSystemException {
@@ -87,19 +105,50 @@ final class VerifyCommand extends Action {
   private void verifyFolder(Terminal terminal) throws IOException {
     FolderCheck check = FolderCheck.of(path, terminal::progress);
     periods = check.periods();
+    clusters = check.clusters();
     problems.addAll(check.problems());
     terminal.table(
-        "LOG FROM TO LAST-POINT",
-        periods.stream()
+        "LOG FROM TO LAST-POINT END CLUSTER",
+        check.periods().stream()
             .map(
-                period ->
-                    List.of(
-                        period.log(),
-                        period.isEmpty() ? "-" : Values.time(period.fromMillis()),
-                        period.isEmpty() ? "-" : Values.time(period.toMillis()),
-                        period.lastPoint()))
+                each ->
+                    row(
+                        each.log(),
+                        each.fromMillis(),
+                        each.toMillis(),
+                        each.lastPoint(),
+                        each.endOffset(),
+                        each.cluster()))
             .toList());
+    if (check.clusters().size() > 1) {
+      terminal.text("");
+      terminal.text(
+          "%s clusters have written to this folder. A restore without --at uses the last:"
+              .formatted(check.clusters().size()));
+      terminal.table(
+          "CLUSTER FROM TO LAST-POINT LOGS APPENDED-RECORDS",
+          check.clusters().stream()
+              .map(
+                  each ->
+                      row(
+                          each.cluster(),
+                          each.fromMillis(),
+                          each.toMillis(),
+                          each.lastPoint(),
+                          each.logs(),
+                          each.appendedRecords()))
+              .toList());
+    }
     check.omissions().forEach(omission -> terminal.note("LEFT OUT: " + omission));
+  }
+
+  /** Shows no times for a period that has only one point, which is restored by its name. */
+  private static List<Object> row(String name, long fromMillis, long toMillis, Object... rest) {
+    List<Object> row = new ArrayList<>(List.of(name));
+    row.add(toMillis < fromMillis ? "-" : Values.time(fromMillis));
+    row.add(toMillis < fromMillis ? "-" : Values.time(toMillis));
+    row.addAll(List.of(rest));
+    return row;
   }
 
   private void verifyDirectory(Terminal terminal) throws IOException {

@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlog.admin.internal.protocol.Words;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -119,6 +122,30 @@ class ArgumentsTest {
             "read notes -fH --local",
             "read notes --contains=-f --key --limit=3")) {
       assertThat(shell.fails(Exit.USAGE, words)).as(words).contains("=VALUE");
+    }
+  }
+
+  @Test
+  void shouldParseEveryTimeThatRaftlogPrints() {
+    for (String time :
+        List.of(
+            "2027-01-09 19:32:50.058+01:00", "1799519570058", "000000000003-1799519570058-n1")) {
+      assertThat(Values.instant(time)).as(time).isEqualTo("2027-01-09T18:32:50.058Z");
+    }
+    assertThat(Values.instant("2 hours ago")).isBefore(Values.instant("119m"));
+  }
+
+  @Test
+  void shouldNameAnUnmountedOrZippedFolder(@TempDir Path folder) throws Exception {
+    assertThat(shell.fails(Exit.FAILED, "verify", folder.toUri())).contains("is mounted");
+    assertThat(shell.fails(Exit.FAILED, "verify", folder.resolve("shop"))).contains("is mounted");
+    Path zip = folder.resolve("shop.zip");
+    try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(zip))) {
+      out.putNextEntry(new ZipEntry("shop/points/000000000001-499866/"));
+    }
+
+    for (String command : List.of("verify", "restore --cluster c --id n1 --dir " + folder)) {
+      assertThat(shell.fails(Exit.FAILED, command, zip)).contains("a zipped backup folder");
     }
   }
 

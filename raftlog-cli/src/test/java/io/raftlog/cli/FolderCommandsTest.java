@@ -123,6 +123,13 @@ class FolderCommandsTest {
     assertThat(shell.ok("restore --log orders --yes", arguments)).contains("is saved as");
     start();
     request("another key", "bad");
+    backUp();
+    String advice = shell.fails(Exit.FAILED, "read orders --raw --backup", folder.toUri());
+    String earlier = advice.replaceAll("(?s).*--at (\\S+).*", "$1");
+    assertThat(shell.ok("read orders --json --backup", folder, "--at", earlier))
+        .contains("second")
+        .doesNotContain("another key");
+    assertThat(shell.ok("verify", folder)).containsPattern(earlier + " +2 +test#1");
     assertThat(shell.fails(Exit.FAILED, "subscriptions replay orders mails failed --yes"))
         .contains("does not contain the source records of 1 dead letter");
 

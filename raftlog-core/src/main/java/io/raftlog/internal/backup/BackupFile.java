@@ -57,8 +57,14 @@ public final class BackupFile implements Closeable {
     channel.force(true);
     channel.close();
     Files.move(partial, file);
-    // Sync the directory to make the rename durable. Windows cannot open a directory, and
-    // neither can a user who may only write to it.
+    syncDirectory(directory);
+  }
+
+  /**
+   * Makes the names in a directory durable. Windows cannot open a directory, and neither can a user
+   * who may only write to it.
+   */
+  public static void syncDirectory(Path directory) throws IOException {
     if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")
         && Files.isReadable(directory)) {
       try (FileChannel names = FileChannel.open(directory)) {

@@ -37,7 +37,7 @@ final class BackupReader implements ExportReader {
     if (in.readLong() != BackupWriter.MAGIC) {
       throw new IOException(
           file
-              + " is not an exported log; use a file written by `raftlog export`, or `raftlog restore` for a backup of a cluster");
+              + " is not an exported log; use a file written by `raftlog export`, or `raftlog restore` for a backup of a cluster. If it is a packed backup folder, unpack it first");
     }
     int version = in.readUnsignedByte();
     if (version != BackupWriter.VERSION) {

@@ -15,6 +15,9 @@ public final class FolderLocations {
    * provider that only the thread's class loader has, as in Spring Boot's executable jar.
    */
   public static Path parse(String text) {
+    if (text.startsWith("file:")) {
+      return parseFileUri(text.replace(" ", "%20"));
+    }
     if (!text.matches("(?s)[a-z][a-z0-9+.-]+://.*")) {
       return Path.of(text);
     }
@@ -32,6 +35,12 @@ public final class FolderLocations {
     throw new IllegalArgumentException(
         "no file system provider supports %s; add a provider to the class path, or use a local path"
             .formatted(text));
+  }
+
+  /** Also accepts a relative path, such as {@code file:./backups}, as Spring's resources do. */
+  private static Path parseFileUri(String text) {
+    URI uri = URI.create(text.replaceFirst("^file://localhost/", "file:///"));
+    return uri.isOpaque() ? Path.of(uri.getSchemeSpecificPart()) : Path.of(uri);
   }
 
   /** Returns the text that {@link #parse} accepts. A bucket's path alone would look local. */

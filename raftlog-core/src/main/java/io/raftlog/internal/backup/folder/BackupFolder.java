@@ -158,7 +158,7 @@ public final class BackupFolder {
    * @throws IOException when the folder is not writable
    */
   public void requestRepair(Chain chain) throws IOException {
-    FolderFiles.createDirectory(repairs);
+    FolderFiles.createDirectory(repairs, points);
     touch(repairs.resolve(chain.name()));
   }
 

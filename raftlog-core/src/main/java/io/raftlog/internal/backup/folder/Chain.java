@@ -13,8 +13,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,10 +42,23 @@ public final class Chain {
   private static final Pattern FILE =
       Pattern.compile("(\\d{15})-(\\d{15})-(\\d+)-[0-9a-f]+\\.(part|checkpoint)");
 
+  private static final Comparator<File> LAST_FIRST =
+      Comparator.comparingLong(File::last).reversed();
+
   /** A part with the entries from {@code first} to {@code last} inclusive, or a checkpoint. */
   public record File(Path path, long first, long last, long day) {
     public String name() {
       return String.valueOf(path.getFileName());
+    }
+
+    /** Reads the whole file, and returns false if it is corrupted, incomplete or missing. */
+    public boolean isIntact() throws IOException {
+      try {
+        FolderFiles.verify(path);
+        return true;
+      } catch (FolderFiles.CorruptException | NoSuchFileException e) {
+        return false;
+      }
     }
   }
 
@@ -84,6 +99,40 @@ public final class Chain {
     return list("part");
   }
 
+  /**
+   * Lists the parts from the chain's first readable entry on. A killed merge leaves an incomplete
+   * part that outlives the first of its sources, and would otherwise seem to begin the chain.
+   */
+  public List<File> partsOfLiveChain() throws IOException {
+    List<File> parts = new ArrayList<>(parts());
+    while (!parts.isEmpty() && isOverlapped(parts.get(0), parts) && !parts.get(0).isIntact()) {
+      parts.remove(0);
+    }
+    return parts;
+  }
+
+  private static boolean isOverlapped(File part, List<File> parts) {
+    return parts.stream()
+        .anyMatch(
+            other ->
+                !other.equals(part) && other.first() <= part.last() && other.last() >= part.last());
+  }
+
+  /**
+   * Like {@link #partsOfLiveChain}, but ends with the last intact part. No later run replaces the
+   * part of a killed run once the chain has ended.
+   */
+  public List<File> partsOfEndedChain() throws IOException {
+    List<File> parts = new ArrayList<>(partsOfLiveChain());
+    for (File part : parts.stream().sorted(LAST_FIRST).toList()) {
+      if (part.isIntact()) {
+        break;
+      }
+      parts.remove(part);
+    }
+    return parts;
+  }
+
   public List<File> checkpoints() throws IOException {
     return list("checkpoint");
   }
@@ -104,7 +153,7 @@ public final class Chain {
   }
 
   /** Describes the file that {@link Point.Log#checkpoint} names. */
-  File file(String name) {
+  public File file(String name) {
     return Stream.of(FILE.matcher(name))
         .filter(Matcher::matches)
         .map(this::file)
@@ -170,6 +219,10 @@ public final class Chain {
    */
   public final class Reader implements LogExport.Entries, Closeable {
     private List<File> parts = parts();
+
+    /** The parts that have failed, which are read again only if no other part has an entry. */
+    private final Set<File> failed = new HashSet<>();
+
     private @Nullable DataInputStream in;
     private long next;
     private long last;
@@ -204,6 +257,9 @@ public final class Chain {
         parts = listing == 0 ? parts : parts();
         problems.clear();
         for (File part : containing(index)) {
+          if (listing == 0 && failed.contains(part)) {
+            continue;
+          }
           try {
             DataInputStream opened = FolderFiles.open(part.path());
             in = opened;
@@ -211,6 +267,7 @@ public final class Chain {
             last = part.last();
             return opened;
           } catch (FolderFiles.CorruptException | NoSuchFileException e) {
+            failed.add(part);
             problems.add(String.valueOf(e.getMessage()));
           }
         }
@@ -224,7 +281,7 @@ public final class Chain {
     private List<File> containing(long index) {
       return parts.stream()
           .filter(part -> part.first() <= index && index <= part.last())
-          .sorted(Comparator.comparingLong(File::last).reversed())
+          .sorted(LAST_FIRST)
           .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.raftlog.internal.backup.folder;
 
+import io.raftlog.internal.backup.BackupFile;
 import io.raftlog.internal.format.entry.Fields;
 import io.raftlog.internal.support.Sha256;
 import java.io.BufferedInputStream;
@@ -14,6 +15,7 @@ import java.nio.channels.SeekableByteChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -22,6 +24,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -53,20 +56,41 @@ public final class FolderFiles {
 
   /** Creates a directory that only its owner can enter, unless it exists. */
   static void createDirectory(Path path) throws IOException {
-    if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+    if (!path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      Files.createDirectories(path);
+    } else if (!Files.isDirectory(path)) {
+      Path parent = parent(path);
+      createDirectory(parent);
       Files.createDirectories(
           path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    } else {
-      Files.createDirectories(path);
+      BackupFile.syncDirectory(parent);
     }
   }
 
-  /** Returns the matching names in a directory, sorted. A missing directory counts as empty. */
+  /** Creates a directory for the owner of another directory, even if this process runs as root. */
+  static void createDirectory(Path path, Path ownedLike) throws IOException {
+    boolean isNew = !Files.isDirectory(path);
+    createDirectory(path);
+    if (isNew
+        && path.getFileSystem().supportedFileAttributeViews().contains("posix")
+        && !Files.getOwner(path).equals(Files.getOwner(ownedLike))) {
+      Files.setOwner(path, Files.getOwner(ownedLike));
+    }
+  }
+
+  private static Path parent(Path path) {
+    return Objects.requireNonNull(path.toAbsolutePath().getParent());
+  }
+
+  /**
+   * Returns the matching names in a directory, sorted. A missing directory counts as empty, and so
+   * does a file, such as the {@code ._NAME} that macOS leaves beside a directory.
+   */
   static List<Matcher> list(Path directory, Pattern pattern) throws IOException {
     List<String> names = new ArrayList<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
       files.forEach(file -> names.add(String.valueOf(file.getFileName()).replace("/", "")));
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException | NotDirectoryException e) {
       return List.of();
     }
     return names.stream().sorted().map(pattern::matcher).filter(Matcher::matches).toList();
@@ -89,6 +113,8 @@ public final class FolderFiles {
       out.flush();
       if (channel instanceof FileChannel local) {
         local.force(true);
+        // Without this, a power cut could keep a merge's deletions, and lose the merged part.
+        BackupFile.syncDirectory(parent(file));
       }
       return out.size();
     } catch (IOException | RuntimeException e) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,9 @@ public record Point(
     long ageMillis,
     List<Log> logs,
     List<String> omissions) {
+
+  /** Matches a point's name. The groups are its sequence number and its {@code millis}. */
+  public static final Pattern NAME = Pattern.compile("(\\d{12})-(\\d{1,18})-[^+]+");
 
   /**
    * What a listing tells about a point.
@@ -115,6 +119,11 @@ public record Point(
 
   public Optional<Log> log(String name) {
     return logs.stream().filter(log -> log.name().equals(name)).findFirst();
+  }
+
+  /** Returns the chain's log, if this point refers to that chain. */
+  public Optional<Log> log(Chain chain) {
+    return log(chain.logId()).filter(log -> log.chain().equals(chain.name()));
   }
 
   /** The time before which the point lacks no acknowledged record. It grows while logs are idle. */

@@ -103,8 +103,13 @@ record Pruning(BackupFolder folder, Point newest, BooleanSupplier isStopped) {
   /** Performs step 3. */
   void merge() throws IOException {
     for (Chain chain : ownChains()) {
-      List<Chain.File> parts =
-          chain.parts().stream().filter(part -> part.day() < newest.day()).toList();
+      List<Chain.File> parts = chain.parts();
+      if (parts.stream().map(Chain.File::day).distinct().count() < parts.size()) {
+        // Leave out the incomplete parts of killed runs, which no repair can replace.
+        parts =
+            newest.log(chain).isPresent() ? chain.partsOfLiveChain() : chain.partsOfEndedChain();
+      }
+      parts = parts.stream().filter(part -> part.day() < newest.day()).toList();
       for (int from = 0; from < parts.size() - 1 && !isStopped.getAsBoolean(); ) {
         from += mergeFirst(chain, parts.subList(from, parts.size()));
       }

@@ -4,7 +4,6 @@ import io.raftlog.internal.backup.folder.BackupFolder;
 import io.raftlog.internal.backup.folder.Chain;
 import io.raftlog.internal.backup.folder.FolderFiles;
 import io.raftlog.internal.backup.folder.Point;
-import io.raftlog.internal.backup.restore.FolderPoints.Period;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -13,9 +12,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -24,9 +26,14 @@ import java.util.function.Consumer;
  * left is no problem, because nothing refers to it.
  *
  * @param periods sorted by log, and then by age
+ * @param clusters the clusters that wrote the points, oldest first
  * @param omissions what a restore of the newest intact point would lack
  */
-public record FolderCheck(List<Period> periods, List<String> problems, List<String> omissions) {
+public record FolderCheck(
+    List<Period> periods,
+    List<Period.Writer> clusters,
+    List<String> problems,
+    List<String> omissions) {
   /** What the points need of a chain, with the newest point that names the same checkpoint. */
   private record Use(Path point, Point.Log log) {}
 
@@ -43,15 +50,17 @@ public record FolderCheck(List<Period> periods, List<String> problems, List<Stri
     Map<String, Map<String, Use>> uses = new HashMap<>();
     List<String> problems = new ArrayList<>();
     Map<String, String> corruptPoints = new HashMap<>();
-    long oldest = Long.MAX_VALUE;
+    Map<Long, Period.Writer> clusters = new TreeMap<>();
+    Set<Long> sequences = new HashSet<>();
     for (BackupFolder.Hour hour : folder.hours()) {
       progress.accept("checking " + hour.path());
       for (Point.File file : hour.points()) {
         try {
           Point point = Point.read(file);
-          oldest = Math.min(oldest, file.sequence());
-          Period.add(point, periods);
+          sequences.add(file.sequence());
+          clusters.compute(point.firstSequence(), (key, had) -> Period.Writer.extend(had, point));
           for (Point.Log log : point.logs()) {
+            periods.compute(log.chain(), (key, had) -> Period.extend(had, point, log));
             uses.computeIfAbsent(log.chain(), chain -> new HashMap<>())
                 .put(log.checkpoint(), new Use(file.path(), log));
           }
@@ -71,33 +80,61 @@ public record FolderCheck(List<Period> periods, List<String> problems, List<Stri
       (file.confirmedMillis() == 0 ? omissions : problems)
           .add(FolderPoints.describeLoss(file, newest));
     }
-    TreeSet<String> chains = new TreeSet<>(uses.keySet());
-    for (Chain chain : folder.chains()) {
-      if (chain.sequence() < oldest) {
-        chains.add(chain.name()); // Its records are kept longer than its points.
-      }
-    }
-    for (String name : chains) {
-      progress.accept("checking " + name);
-      Chain chain = folder.chain(name);
-      Collection<Use> used = uses.getOrDefault(name, Map.of()).values();
-      // Check twice, because a run may have merged or pruned the listed files.
-      List<String> found = check(chain, used).isEmpty() ? List.of() : check(chain, used);
-      found.forEach(problem -> problems.add("log %s: %s".formatted(chain.logId(), problem)));
-      if (!found.isEmpty()) {
-        requestRepair(folder, chain, problems);
-      }
-    }
+    checkChains(folder, newest, uses, sequences, progress, problems);
     return new FolderCheck(
         periods.values().stream().sorted(Comparator.comparing(Period::log)).toList(),
+        List.copyOf(clusters.values()),
         problems,
         omissions);
   }
 
-  private static List<String> check(Chain chain, Collection<Use> uses) throws IOException {
+  /** {@code sequences} has the sequence numbers of the intact points. */
+  private static void checkChains(
+      BackupFolder folder,
+      Point newest,
+      Map<String, Map<String, Use>> uses,
+      Set<Long> sequences,
+      Consumer<String> progress,
+      List<String> problems)
+      throws IOException {
+    TreeSet<String> chains = new TreeSet<>(uses.keySet());
+    for (Chain chain : folder.chains()) {
+      if (chain.sequence() < newest.file().sequence() && !sequences.contains(chain.sequence())) {
+        chains.add(chain.name()); // Its records are kept longer than its points.
+      }
+    }
+    boolean affectsNewest = false;
+    for (String name : chains) {
+      progress.accept("checking " + name);
+      Chain chain = folder.chain(name);
+      Collection<Use> used = uses.getOrDefault(name, Map.of()).values();
+      boolean isWhole = !used.isEmpty() && sequences.contains(chain.sequence());
+      // Check twice, because a run may have merged or pruned the listed files.
+      List<String> found = check(chain, used, isWhole);
+      found = found.isEmpty() ? found : check(chain, used, isWhole);
+      found.forEach(problem -> problems.add("log %s: %s".formatted(chain.logId(), problem)));
+      if (!found.isEmpty()) {
+        affectsNewest |= newest.log(chain).isPresent();
+        requestRepair(folder, chain, problems);
+      }
+    }
+    Point working = affectsNewest ? WorkingPoint.find(folder, newest, null) : newest;
+    if (!newest.equals(working)) {
+      problems.add(
+          "the newest restore point, %s, cannot be restored; %s"
+              .formatted(newest.file().name(), WorkingPoint.describe(working)));
+    }
+  }
+
+  /**
+   * Checks a chain's files. {@code isWhole} says that its first point still exists, so that any
+   * earlier part was left by a killed run.
+   */
+  private static List<String> check(Chain chain, Collection<Use> uses, boolean isWhole)
+      throws IOException {
     List<String> problems = new ArrayList<>();
-    List<Chain.File> parts = chain.parts();
-    long next = parts.isEmpty() ? Long.MAX_VALUE : parts.get(0).first();
+    List<Chain.File> parts = uses.isEmpty() ? chain.partsOfEndedChain() : chain.partsOfLiveChain();
+    long next = parts.isEmpty() || isWhole ? Long.MAX_VALUE : parts.get(0).first();
     long lastIndex =
         uses.isEmpty() ? parts.stream().mapToLong(Chain.File::last).max().orElse(0) : 0;
     for (Use use : uses) {
@@ -138,7 +175,7 @@ public record FolderCheck(List<Period> periods, List<String> problems, List<Stri
     }
   }
 
-  private static String describe(IOException e) {
+  static String describe(IOException e) {
     return e.getMessage() + (e instanceof NoSuchFileException ? " is missing" : "");
   }
 

@@ -2,7 +2,7 @@ package io.raftlog.internal.backup.restore;
 
 import io.raftlog.LogRecord;
 import io.raftlog.internal.backup.folder.BackupFolder;
-import io.raftlog.internal.backup.folder.Chain;
+import io.raftlog.internal.backup.folder.FolderFiles;
 import io.raftlog.internal.backup.folder.Point;
 import io.raftlog.internal.format.entry.EntryHeader;
 import io.raftlog.internal.replica.log.LogEntry;
@@ -10,170 +10,154 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a period's records from the chains of one log, oldest chain first. It needs no restore
- * point of that period. Owned by one thread.
+ * Reads a period's records from one {@link History} of a log, and reports what the result may lack.
+ * It needs no restore point of that period. Owned by one thread.
  */
 public final class FolderRecords {
+  private final History history;
   private final long since;
   private final long until;
-  private final Predicate<LogRecord> action;
   private final List<String> missing = new ArrayList<>();
 
-  /** The last entry of the previous chain. */
-  private @Nullable EntryHeader last;
-
-  private String lastFormation = "";
-
-  private FolderRecords(long since, long until, Predicate<LogRecord> action) {
-    this.since = since;
-    this.until = until;
-    this.action = action;
+  private FolderRecords(History history, @Nullable Instant since, @Nullable Instant until) {
+    this.history = history;
+    this.since = since == null ? Long.MIN_VALUE : since.toEpochMilli();
+    this.until = until == null ? Long.MAX_VALUE : until.toEpochMilli();
   }
 
   /**
    * See {@link io.raftlog.LogBackup#read}.
    *
+   * @param at selects the history; see {@link History#of}
    * @param action returns false to end the read
    */
   public static void read(
       Path root,
       String log,
+      @Nullable String at,
       @Nullable Instant since,
       @Nullable Instant until,
       Predicate<LogRecord> action)
       throws IOException {
     BackupFolder folder = new BackupFolder(root);
     Point newest = FolderPoints.newest(folder);
-    List<Chain> chains =
-        folder.chains().stream()
-            .filter(chain -> chain.logId().equals(log))
-            .sorted(Comparator.comparingLong(Chain::sequence))
-            .toList();
-    if (chains.isEmpty()) {
-      throw new IOException("%s has no log %s; check the name".formatted(root, log));
+    History history = History.of(folder, newest, log, at);
+    FolderRecords records = new FolderRecords(history, since, until);
+    boolean wantsMore;
+    try {
+      wantsMore = records.read(action);
+    } catch (FolderFiles.CorruptException e) {
+      Point end = history.point();
+      Point working = end == null ? null : WorkingPoint.find(folder, end, log);
+      throw working == null || working.equals(end)
+          ? e
+          : new IOException(e.getMessage() + "; " + WorkingPoint.describe(working), e);
     }
-    FolderRecords records =
-        new FolderRecords(
-            since == null ? Long.MIN_VALUE : since.toEpochMilli(),
-            until == null ? Long.MAX_VALUE : until.toEpochMilli(),
-            action);
-    boolean wantsMore = true;
-    for (int i = 0; i < chains.size() && wantsMore; i++) {
-      Chain chain = chains.get(i);
-      // A later part may be incomplete, because its run has not ended.
-      long lastIndex =
-          newest
-              .log(log)
-              .filter(current -> current.chain().equals(chain.name()))
-              .map(Point.Log::cutIndex)
-              .orElse(chain.sequence() > newest.file().sequence() ? 0 : Long.MAX_VALUE);
-      if (i > 0 && (since != null || until != null)) {
-        records.checkLostCluster(folder, chain.sequence());
-      }
-      wantsMore = records.read(chain, lastIndex);
+    if (wantsMore && until != null) {
+      records.checkEnd(newest);
     }
-    if (wantsMore && until != null && records.until > newest.completeMillis()) {
-      records.missing.add("from %s on".formatted(Instant.ofEpochMilli(newest.completeMillis())));
-    }
+    List<String> problems = new ArrayList<>();
     if (!records.missing.isEmpty()) {
-      throw new IOException(
+      problems.add(
           "records may be missing: %s lacks the records of log %s %s; choose another period"
               .formatted(root, log, String.join(", and ", records.missing)));
+    }
+    List<String> others = wantsMore && at == null ? records.otherHistories() : List.of();
+    if (!others.isEmpty()) {
+      problems.add(
+          "log %s was restored or created again, and only its newest history was read. Use --at %s to accept that history, or read the other records of the period with --at %s"
+              .formatted(log, History.selector(history.head()), String.join(" or --at ", others)));
+    }
+    if (!problems.isEmpty()) {
+      throw new IOException(String.join("; ", problems));
     }
   }
 
   /** Returns false if the action has ended the read. */
-  private boolean read(Chain chain, long maxIndex) throws IOException {
-    List<Chain.File> parts =
-        chain.parts().stream().filter(part -> part.first() <= maxIndex).toList();
-    if (parts.isEmpty()) {
-      return true;
-    }
-    long lastIndex = Math.min(maxIndex, parts.stream().mapToLong(Chain.File::last).max().orElse(0));
-    try (Chain.Reader entries = chain.reader()) {
-      EntryHeader first = entries.read(parts.get(0).first()).header();
-      checkGapBefore(first);
-      // A restored log begins with entries that an earlier chain has already supplied.
-      boolean isSame = chain.formation().equals(lastFormation);
-      long from = last != null && isSame ? last.index() + 1 : 0;
-      long fromMillis =
-          last != null && !isSame && first.index() > 1
-              ? Math.max(since, last.timestamp() + 1)
-              : since;
-      long nowMillis = System.currentTimeMillis();
-      for (long index = Math.max(from, seek(parts, entries, fromMillis));
-          index <= lastIndex;
-          index++) {
-        LogEntry entry = entries.read(index);
-        long millis = entry.header().timestamp();
-        if (millis >= fromMillis && millis < until && !passOn(entry)) {
-          return false;
-        }
-        // A timestamp in the future comes from a wrong clock, so earlier timestamps may follow.
-        if (millis - RestoreTime.SKEW_MILLIS >= until && millis <= nowMillis) {
-          break;
-        }
+  private boolean read(Predicate<LogRecord> action) throws IOException {
+    EntryHeader previous = null;
+    for (Span span : history.spans()) {
+      Point.Log end =
+          span.points() == null ? null : span.points().last().log(span.chain()).orElseThrow();
+      EntryHeader first = span.header(span.first());
+      if (first != null) {
+        checkGap(previous, first.firstOffset(), first.timestamp());
+      } else if (end != null && end.cutIndex() < span.first()) {
+        checkGap(previous, end.endOffset(), end.cutMillis());
       }
-      last = maxIndex == Long.MAX_VALUE ? entries.read(lastIndex).header() : null;
-      lastFormation = chain.formation();
+      if (!span.scan(since, until, entry -> passOn(entry, action))) {
+        return false;
+      }
+      if (!span.equals(history.head()) && span.contains(span.last())) {
+        previous = span.header(span.last());
+      }
     }
     return true;
   }
 
-  /** If a point is a restored cluster's first, the lost cluster's last records were not copied. */
-  private void checkLostCluster(BackupFolder folder, long sequence) throws IOException {
-    List<Point> points = new ArrayList<>();
-    FolderPoints.forEach(
-        folder, sequence - 1, point -> points.add(point) && point.file().sequence() < sequence);
-    if (points.size() < 2 || points.get(points.size() - 1).firstSequence() != sequence) {
-      return;
-    }
-    long from = points.get(points.size() - 2).completeMillis();
-    long to = points.get(points.size() - 1).startMillis();
-    if (since < to && until > from) {
-      missing.add(
-          "from %s to %s, when the cluster was replaced"
-              .formatted(Instant.ofEpochMilli(from), Instant.ofEpochMilli(to)));
-    }
-  }
-
-  private void checkGapBefore(EntryHeader first) {
-    if (first.firstOffset() > (last == null ? 0 : last.endOffset())
-        && first.timestamp() >= since
-        && (last == null ? since > Long.MIN_VALUE : last.timestamp() < until)) {
+  /** Reports the records before an offset, if the folder lacks them and they may be wanted. */
+  private void checkGap(@Nullable EntryHeader previous, long offset, long millis) {
+    if (offset > (previous == null ? 0 : previous.endOffset())
+        && millis >= since
+        && (previous == null ? since > Long.MIN_VALUE : previous.timestamp() < until)) {
       missing.add(
           "%sbefore offset %s at %s"
               .formatted(
-                  last == null ? "" : "from offset %s to ".formatted(last.endOffset()),
-                  first.firstOffset(),
-                  Instant.ofEpochMilli(first.timestamp())));
+                  previous == null ? "" : "from offset %s to ".formatted(previous.endOffset()),
+                  offset,
+                  Instant.ofEpochMilli(millis)));
     }
   }
 
-  /** Returns the first index of the last part that begins well before a time. */
-  private static long seek(List<Chain.File> parts, Chain.Reader entries, long millis)
-      throws IOException {
-    int low = 0;
-    int high = millis == Long.MIN_VALUE ? 0 : parts.size() - 1;
-    while (low < high) {
-      int middle = (low + high + 1) / 2;
-      long first = entries.read(parts.get(middle).first()).header().timestamp();
-      if (first + RestoreTime.SKEW_MILLIS < millis) {
-        low = middle;
-      } else {
-        high = middle - 1;
+  /** Reports a period that ends after the point, unless the history ended there too. */
+  private void checkEnd(Point newest) {
+    Point point = history.point();
+    FolderPoints.Range points = history.head().points();
+    boolean hasEnded = point == null || (points != null && point.equals(points.last()));
+    long completeMillis = (point == null || hasEnded ? newest : point).completeMillis();
+    if (until > completeMillis) {
+      missing.add("from %s on".formatted(Instant.ofEpochMilli(completeMillis)));
+    }
+  }
+
+  /** Returns a selector for each chain that has records in the period which the history lacks. */
+  private List<String> otherHistories() throws IOException {
+    List<String> selectors = new ArrayList<>();
+    for (Span other : history.chains()) {
+      if (!other.chain().name().equals(history.head().chain().name())
+          && !history.has(other.header(other.last()))
+          && hasOtherRecords(other)) {
+        selectors.add(History.selector(other));
       }
     }
-    return parts.get(low).first();
+    return selectors;
   }
 
-  private boolean passOn(LogEntry stored) {
+  private boolean hasOtherRecords(Span other) throws IOException {
+    AtomicReference<@Nullable EntryHeader> last = new AtomicReference<>();
+    try {
+      other.scan(
+          since,
+          until,
+          entry -> {
+            if (!passOn(entry, record -> false)) {
+              last.set(entry.header());
+            }
+            return true;
+          });
+    } catch (FolderFiles.CorruptException e) {
+      return true; // A read of that history names the file.
+    }
+    return last.get() != null && !history.has(last.get());
+  }
+
+  private static boolean passOn(LogEntry stored, Predicate<LogRecord> action) {
     LogEntry entry = stored.decompressed();
     for (long at = entry.header().firstOffset(); at < entry.header().endOffset(); at++) {
       if (!entry.isInternal(at) && !action.test(entry.record(at))) {

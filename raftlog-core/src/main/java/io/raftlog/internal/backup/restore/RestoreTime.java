@@ -5,11 +5,13 @@ import io.raftlog.internal.backup.ClusterSource;
 import io.raftlog.internal.backup.LogReplacement;
 import io.raftlog.internal.backup.folder.BackupFolder;
 import io.raftlog.internal.backup.folder.Chain;
+import io.raftlog.internal.backup.folder.FolderFiles;
 import io.raftlog.internal.backup.folder.Point;
 import io.raftlog.internal.backup.folder.ReplacedLogs;
 import io.raftlog.internal.format.entry.EntryHeader;
 import io.raftlog.internal.replica.log.Checkpoint;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,10 +29,12 @@ import org.jspecify.annotations.Nullable;
  * thread.
  *
  * <ol>
- *   <li>Take the last point before the time. Its committed offsets are restored, because only they
- *       are safe beside the other logs' ends, whatever the leaders' clocks say.
+ *   <li>Take the {@linkplain PointAtTime latest point} before the time. Its committed offsets are
+ *       restored, because only they are safe beside the other logs' ends, whatever the leaders'
+ *       clocks say.
  *   <li>Check that later points cover the time, and add the logs that were created in between.
- *   <li>Extend each log to its last entry whose timestamp is not after the time.
+ *   <li>Extend each log to its last entry whose timestamp is not after the time. If a clock was set
+ *       back by over ten minutes, the entry with the latest such timestamp wins.
  * </ol>
  */
 public final class RestoreTime {
@@ -78,21 +82,7 @@ public final class RestoreTime {
 
   public static RestoreTime of(Path root, Instant time) throws IOException {
     BackupFolder folder = new BackupFolder(root);
-    long millis = time.toEpochMilli();
-    Point point = folder.newestAt(millis).orElse(null);
-    if (point == null) {
-      throw FolderPoints.unavailable(folder, null, time);
-    }
-    // A point has later entries if its writer's clock was behind a leader's clock.
-    while (point.logs().stream()
-        .anyMatch(log -> log.cutMillis() > millis && log.cutMillis() <= millis + SKEW_MILLIS)) {
-      Optional<Point> earlier = folder.newestAt(point.file().millis() - 1);
-      if (earlier.isEmpty() || earlier.get().firstSequence() != point.firstSequence()) {
-        break;
-      }
-      point = earlier.get();
-    }
-    return new RestoreTime(folder, point, time);
+    return new RestoreTime(folder, PointAtTime.find(folder, time), time);
   }
 
   /** The point whose committed offsets are restored. */
@@ -105,11 +95,19 @@ public final class RestoreTime {
   }
 
   private boolean covers(Point later) {
-    return later.completeMillis() > millis();
+    return later.completeMillis() >= millis();
   }
 
   /** Assembles and verifies all logs. */
   public ClusterSource cluster() throws IOException {
+    try {
+      return assembleCluster();
+    } catch (FolderFiles.CorruptException | NoSuchFileException e) {
+      throw WorkingPoint.explain(e, folder, point, null);
+    }
+  }
+
+  private ClusterSource assembleCluster() throws IOException {
     if (window.stream().noneMatch(this::covers)) {
       throw FolderPoints.unavailable(folder, null, time);
     }
@@ -137,6 +135,15 @@ public final class RestoreTime {
 
   /** Assembles and verifies one log; see {@link io.raftlog.LogBackup#replace}. */
   public LogReplacement replacement(String name, boolean undoTrims) throws IOException {
+    try {
+      return assembleReplacement(name, undoTrims);
+    } catch (FolderFiles.CorruptException | NoSuchFileException e) {
+      // Undoing trims needs the files of the newest point, whichever point is selected.
+      throw undoTrims ? e : WorkingPoint.explain(e, folder, point, name);
+    }
+  }
+
+  private LogReplacement assembleReplacement(String name, boolean undoTrims) throws IOException {
     Cut cut = find(name);
     if (cut == null || !cut.isCovered()) {
       throw FolderPoints.unavailable(folder, name, time == null ? point.file().name() : time);
@@ -206,21 +213,28 @@ public final class RestoreTime {
     Point last = points.get(points.size() - 1);
     long minIndex = sameChain(covering == null ? last : covering, log).orElseThrow().cutIndex();
     long maxIndex = sameChain(newest, log).or(() -> sameChain(last, log)).orElseThrow().cutIndex();
-    long endNanos = Long.MAX_VALUE;
+    Point after = window.stream().filter(this::covers).findFirst().orElse(last);
+    // A log that is newer than the first point after the time needs none of its files.
+    long neededIndex = after.file().sequence() < points.get(0).file().sequence() ? 0 : minIndex;
+    TimeCut cut = new TimeCut(millis(), cutIndex, isNew ? 0 : log.cutMillis());
     try (Chain.Reader entries = folder.chain(log.chain()).reader()) {
       for (long index = cutIndex + 1; index <= maxIndex; index++) {
-        EntryHeader entry = entries.read(index).header();
-        if (entry.timestamp() <= millis()) {
-          cutIndex = index;
-          endNanos = Long.MAX_VALUE;
-        } else if (endNanos == Long.MAX_VALUE) {
-          endNanos = entry.logTimeNanos() + TimeUnit.MILLISECONDS.toNanos(SKEW_MILLIS);
-        } else if (entry.logTimeNanos() > endNanos && index >= minIndex) {
+        EntryHeader entry;
+        try {
+          entry = entries.read(index).header();
+        } catch (FolderFiles.CorruptException e) {
+          if (index <= neededIndex) {
+            throw e;
+          }
+          break; // A copy of a live folder lacks its newest parts.
+        }
+        cut.add(entry, index > neededIndex ? after.completeMillis() : 0);
+        if (index >= minIndex && cut.isFinal()) {
           break;
         }
       }
     }
-    return new Cut(log, isNew, cutIndex, covering != null);
+    return new Cut(log, isNew, cut.index(), covering != null);
   }
 
   private static Optional<Point.Log> sameChain(Point other, Point.Log log) {
