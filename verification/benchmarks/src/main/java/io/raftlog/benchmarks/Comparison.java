@@ -119,17 +119,18 @@ final class Comparison implements Turns.Contenders {
   }
 
   @Override
-  public Turn take(Row row, Entrant entrant) throws IOException, InterruptedException {
+  public Turn take(Row row, Entrant entrant, int perSecond)
+      throws IOException, InterruptedException {
     // Otherwise the kernel would write one contender's dirty pages during another's turn.
     new ProcessBuilder("sync", "--file-system", data.toString()).inheritIO().start().waitFor();
-    Turn turn =
-        new Gson().fromJson(process(entrant).ask(request(Request.TURN, row, entrant)), Turn.class);
+    String request = request(Request.TURN, row, entrant) + " " + perSecond;
+    Turn turn = new Gson().fromJson(process(entrant).ask(request), Turn.class);
     Figure figure = row.figures().get(row.figures().size() - 1);
     say.accept(
         String.format(
             Locale.ROOT,
             "  %s, %s: %,.2f %s, %.1f CPU us, JIT %.2f cores, %.0f%% idle",
-            row.label(),
+            row.label() + (perSecond == 0 ? "" : " at " + perSecond + "/s"),
             entrant.title(),
             figure.of(turn),
             figure.unit(),

@@ -42,7 +42,7 @@ public final class ContenderMain {
     VERSION,
     /** {@code OPEN ROW ENTRANT RECORDS} prepares a load. */
     OPEN,
-    /** {@code TURN ROW ENTRANT RECORDS} responds with a {@link Turn}, as JSON. */
+    /** {@code TURN ROW ENTRANT RECORDS PER_SECOND} responds with a {@link Turn}, as JSON. */
     TURN,
     /** Closes all loads. */
     CLOSE
@@ -111,8 +111,11 @@ public final class ContenderMain {
         loads.put(load, contender.open(row, Entrant.valueOf(load.get(1)), records(load), payloads));
         yield "";
       }
-      case TURN ->
-          new Gson().toJson(measure(Objects.requireNonNull(loads.get(load)), records(load)));
+      case TURN -> {
+        Load opened = Objects.requireNonNull(loads.get(load.subList(0, 3)));
+        opened.pace(Integer.parseInt(load.get(3)));
+        yield new Gson().toJson(measure(opened, records(load)));
+      }
       case CLOSE -> {
         loads.clear();
         contender.closeLoads();

@@ -37,6 +37,7 @@ class ComparisonTest {
     List<Series> saved = Results.read(results).series();
     assertThat(saved).map(Series::row).isEqualTo(Section.REQUESTS.rows());
     assertThat(saved).map(Series::failure).containsOnlyNulls();
-    assertThat(saved).allMatch(series -> series.ratio(Entrant.PLAIN_APPEND, Figure.RATE) > 0);
+    assertThat(saved)
+        .allMatch(series -> series.ratio(Entrant.PLAIN_APPEND, Figure.RATE).median() > 0);
   }
 }

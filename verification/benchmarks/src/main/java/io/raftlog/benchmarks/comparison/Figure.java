@@ -5,7 +5,7 @@ public enum Figure {
   RATE("records/s"),
   MEDIAN("median ms"),
   P99("p99 ms"),
-  CPU("CPU µs");
+  CPU("CPU µs per record");
 
   private final String unit;
 
@@ -26,6 +26,11 @@ public enum Figure {
       case P99 -> turn.p99Millis();
       case CPU -> 1e6 * (turn.cpuSeconds() - turn.compilerSeconds()) / turn.records();
     };
+  }
+
+  /** Whether raftlog is better if its figure divided by a rival's figure is {@code ratio}. */
+  public boolean favorsRaftlog(double ratio) {
+    return this == RATE ? ratio > 1 : ratio < 1;
   }
 
   boolean isLatency() {

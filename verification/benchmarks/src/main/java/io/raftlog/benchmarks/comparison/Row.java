@@ -9,9 +9,9 @@ public enum Row {
   BULK(Section.APPENDS, "Appends in bulk", 150_000),
   SINGLE(Section.APPENDS, "One append at a time", 1_000),
   LIVE(Section.CLIENTS, "From a producer to eight consumers", 100_000),
-  LIVE_PACED(Section.CLIENTS, "From a producer to eight consumers at 500 records/s", 1_000),
+  LIVE_PACED(Section.CLIENTS, "From a producer to eight consumers", 1_000),
   PIPELINE(Section.PIPELINE, "An exactly-once pipeline", 70_000),
-  PIPELINE_PACED(Section.PIPELINE, "An exactly-once pipeline at 1,000 records/s", 2_000),
+  PIPELINE_PACED(Section.PIPELINE, "An exactly-once pipeline", 2_000),
   MEMBER_REQUESTS(Section.REQUESTS, "`appendRequest` on a member", 40_000),
   CLIENT_REQUESTS(Section.REQUESTS, "`appendRequest` on a client", 40_000),
   BACKLOG_1(Section.BACKLOGS, "One consumer drains a backlog", Row.MIN_DRAINED_RECORDS),
@@ -19,7 +19,7 @@ public enum Row {
   READ_SMALL(Section.READS, "A member reads records of 100 B", Row.MIN_DRAINED_RECORDS),
   READ_TEXT(Section.READS, "A member reads records of 1.2 kB", Row.MIN_DRAINED_RECORDS),
   EVENTS(Section.EVENTS, "64 writers read a key's events and append one", 10_000),
-  DECIDE(Section.EVENTS, "64 threads do the same through `decide`", 10_000);
+  DECIDE(Section.EVENTS, "64 writers update an event store with `decide`", 10_000);
 
   /** In a shorter drain, the time to restart the consumers would outweigh the reading. */
   public static final int MIN_DRAINED_RECORDS = 600_000;
@@ -39,8 +39,8 @@ public enum Row {
     return section;
   }
 
-  /** The description of the load in the report. */
-  public String title() {
+  /** The description of the load, without its fixed rate. */
+  String title() {
     return title;
   }
 
@@ -49,7 +49,7 @@ public enum Row {
     return records;
   }
 
-  /** The fixed rate at which the producer sends, in records per second; 0 for full speed. */
+  /** The first fixed rate that is tried, in records per second; 0 for full speed. */
   public int perSecond() {
     return switch (this) {
       case LIVE_PACED -> 500;

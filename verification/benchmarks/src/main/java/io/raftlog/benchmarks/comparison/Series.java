@@ -15,26 +15,43 @@ import org.jspecify.annotations.Nullable;
  * Figures exist only if the row has not failed.
  *
  * @param row the load
+ * @param halvings how often the row's fixed rate was halved before these runs
  * @param runs the rounds of each run; a round has one turn of each entrant
  * @param failure what went wrong; null if nothing did
  */
-public record Series(Row row, List<List<Map<Entrant, Turn>>> runs, @Nullable String failure) {
-  /** Two ratios agree if the larger is at most this multiple of the smaller. */
-  private static final double AGREEMENT = 1.1;
-
+public record Series(
+    Row row, int halvings, List<List<Map<Entrant, Turn>>> runs, @Nullable String failure) {
   /** With fewer idle cores, a latency mostly measures the wait for a core. */
   private static final double MIN_IDLE_SHARE = 0.25;
 
   static Series empty(Row row) {
-    return new Series(row, List.of(), null);
+    return new Series(row, 0, List.of(), null);
   }
 
   Series with(List<Map<Entrant, Turn>> run) {
-    return new Series(row, Stream.concat(runs.stream(), Stream.of(run)).toList(), failure);
+    return new Series(
+        row, halvings, Stream.concat(runs.stream(), Stream.of(run)).toList(), failure);
   }
 
   Series failed(String cause) {
-    return new Series(row, runs, cause);
+    return new Series(row, halvings, runs, cause);
+  }
+
+  /** Returns a series without runs, at half of this series' fixed rate. */
+  Series atHalfRate() {
+    return new Series(row, halvings + 1, List.of(), null);
+  }
+
+  /** The fixed rate at which the producer sends, in records per second; 0 for full speed. */
+  int perSecond() {
+    return row.perSecond() >> halvings;
+  }
+
+  /** The description of the load in the report. */
+  public String title() {
+    return perSecond() == 0
+        ? row.title()
+        : String.format(Locale.ROOT, "%s at %,d records/s", row.title(), perSecond());
   }
 
   /** Returns the median of an entrant's turns in all runs. */
@@ -42,8 +59,30 @@ public record Series(Row row, List<List<Map<Entrant, Turn>>> runs, @Nullable Str
     return medianOfTurns(entrant, figure::of);
   }
 
-  /** Returns why an entrant's figure must not be published; empty if it may be. */
-  public Optional<String> doubt(Entrant entrant, Figure figure) {
+  /** Returns raftlog's figure divided by a rival's figure, round by round. */
+  public Ratio ratio(Entrant rival, Figure figure) {
+    return Ratio.of(
+        figure,
+        rounds()
+            .mapToDouble(
+                round -> figure.of(turn(round, Entrant.RAFTLOG)) / figure.of(turn(round, rival)))
+            .toArray());
+  }
+
+  /** Returns why a comparison with a rival must not be published; empty if it may be. */
+  public Optional<String> reasonToOmit(Entrant rival, Figure figure) {
+    if (failure != null) {
+      return reason("the load failed: %s", failure);
+    }
+    return doubt(Entrant.RAFTLOG, figure).or(() -> doubt(rival, figure));
+  }
+
+  /** Whether an entrant left too few cores idle for its latency to be published. */
+  boolean isTooBusy(Entrant entrant) {
+    return medianOfTurns(entrant, Turn::idleShare) < MIN_IDLE_SHARE;
+  }
+
+  private Optional<String> doubt(Entrant entrant, Figure figure) {
     double records = medianOfTurns(entrant, Turn::records);
     if (row.isDrain() && records < Row.MIN_DRAINED_RECORDS) {
       return reason("a drain had only %,.0f records", records);
@@ -52,9 +91,10 @@ public record Series(Row row, List<List<Map<Entrant, Turn>>> runs, @Nullable Str
     if (compiler >= Turn.WARM_COMPILER_CORES) {
       return reason("the JIT compiler still used %.2f cores for %s", compiler, entrant.title());
     }
-    double idle = medianOfTurns(entrant, Turn::idleShare);
-    if (figure.isLatency() && idle < MIN_IDLE_SHARE) {
-      return reason("only %.0f%% of the cores were idle for %s", 100 * idle, entrant.title());
+    if (figure.isLatency() && isTooBusy(entrant)) {
+      double idle = medianOfTurns(entrant, Turn::idleShare);
+      return reason(
+          "%s left only %.0f%% of the cores idle", entrant.title(), Math.floor(100 * idle));
     }
     return Optional.empty();
   }
@@ -63,55 +103,19 @@ public record Series(Row row, List<List<Map<Entrant, Turn>>> runs, @Nullable Str
     return Optional.of(String.format(Locale.ROOT, format, values));
   }
 
-  /** Returns raftlog's figure divided by a rival's in the same round: the median of all rounds. */
-  public double ratio(Entrant rival, Figure figure) {
-    return ratioIn(runs.stream().flatMap(List::stream), rival, figure);
-  }
-
-  /** Returns why a ratio must not be published; empty if it may be. */
-  public Optional<String> ratioDoubt(Entrant rival, Figure figure) {
-    var ratios = ratiosOfRuns(rival, figure).summaryStatistics();
-    double spread = ratios.getMax() / ratios.getMin();
-    return doubtOfEither(rival, figure)
-        .or(
-            () ->
-                spread <= AGREEMENT
-                    ? Optional.empty()
-                    : reason("the two runs differ by %.0f%%", Math.ceil(100 * (spread - 1))));
-  }
-
-  /** Whether a rival is over 10% better in both runs, even if they disagree on the ratio. */
-  public boolean isLedBy(Entrant rival, Figure figure) {
-    return doubtOfEither(rival, figure).isEmpty()
-        && ratiosOfRuns(rival, figure)
-            .allMatch(ratio -> (figure == Figure.RATE ? 1 / ratio : ratio) > AGREEMENT);
-  }
-
-  /** Returns the median ratio of each run. */
-  public DoubleStream ratiosOfRuns(Entrant rival, Figure figure) {
-    return runs.stream().mapToDouble(run -> ratioIn(run.stream(), rival, figure));
-  }
-
-  private Optional<String> doubtOfEither(Entrant rival, Figure figure) {
-    return doubt(Entrant.RAFTLOG, figure).or(() -> doubt(rival, figure));
-  }
-
-  private static double ratioIn(Stream<Map<Entrant, Turn>> rounds, Entrant rival, Figure figure) {
-    return medianOf(
-        rounds.mapToDouble(
-            round -> figure.of(turn(round, Entrant.RAFTLOG)) / figure.of(turn(round, rival))));
-  }
-
   private double medianOfTurns(Entrant entrant, ToDoubleFunction<Turn> value) {
-    return medianOf(
-        runs.stream().flatMap(List::stream).map(round -> turn(round, entrant)).mapToDouble(value));
+    return medianOf(rounds().map(round -> turn(round, entrant)).mapToDouble(value));
+  }
+
+  private Stream<Map<Entrant, Turn>> rounds() {
+    return runs.stream().flatMap(List::stream);
   }
 
   private static Turn turn(Map<Entrant, Turn> round, Entrant entrant) {
     return Objects.requireNonNull(round.get(entrant));
   }
 
-  private static double medianOf(DoubleStream values) {
+  static double medianOf(DoubleStream values) {
     double[] sorted = values.sorted().toArray();
     return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
   }

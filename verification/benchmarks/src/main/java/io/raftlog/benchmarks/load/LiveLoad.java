@@ -24,10 +24,12 @@ public final class LiveLoad implements Load {
   private final int records;
   private final Source source;
   private volatile LongConsumer stopwatch = number -> {};
+  private int perSecond;
 
   public LiveLoad(Row row, int records, Payloads payloads, Source.Sender sender) {
     this.row = row;
     this.records = records;
+    this.perSecond = row.perSecond();
     this.source = new Source(payloads, sender, row.inFlight());
   }
 
@@ -42,9 +44,14 @@ public final class LiveLoad implements Load {
   }
 
   @Override
+  public void pace(int perSecond) {
+    this.perSecond = perSecond;
+  }
+
+  @Override
   public Histogram run() throws InterruptedException {
     Recorder latencies = new Recorder(DIGITS);
-    if (row.perSecond() > 0) {
+    if (perSecond > 0) {
       sendOnSchedule(latencies);
     } else {
       source.send(records);
@@ -60,8 +67,9 @@ public final class LiveLoad implements Load {
   private void sendOnSchedule(Recorder latencies) throws InterruptedException {
     long first = source.sent();
     long startNanos = System.nanoTime();
+    int rate = perSecond; // the handlers' threads must not read the field
     LongUnaryOperator dueNanos =
-        number -> startNanos + TimeUnit.SECONDS.toNanos(number - first) / row.perSecond();
+        number -> startNanos + TimeUnit.SECONDS.toNanos(number - first) / rate;
     // The first tenth is not timed, because it wakes a system that was idle.
     long firstTimed = first + records / 10;
     stopwatch =

@@ -7,6 +7,9 @@ public interface Load {
   /** The number of significant digits of a latency. */
   int DIGITS = 3;
 
+  /** Sets the rate of the next turns, in records per second, if this load has a fixed rate. */
+  default void pace(int perSecond) {}
+
   /** Does the work before a turn that is not measured. */
   default void prepare() {}
 

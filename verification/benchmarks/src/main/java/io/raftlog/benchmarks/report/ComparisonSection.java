@@ -8,24 +8,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 
-/** Writes one table of the comparison, and the reasons for its missing figures. Used once. */
+/**
+ * Writes one section of the comparison: its speeds, its CPU times, and what it omits. Used once.
+ */
 final class ComparisonSection {
-  private static final String NOT_RESOLVED = "not resolved";
-
-  private final Table table =
-      new Table(
-          "load",
-          "compared with",
-          "raftlog",
-          "other",
-          "ratio",
-          "CPU µs: raftlog",
-          "CPU µs: other",
-          "CPU ratio");
-  private final Set<String> notes = new LinkedHashSet<>();
+  private final ComparisonTable speeds = new ComparisonTable();
+  private final ComparisonTable cpuTimes = new ComparisonTable();
+  private final Set<String> omissions = new LinkedHashSet<>();
 
   private ComparisonSection() {}
 
@@ -38,50 +29,36 @@ final class ComparisonSection {
     ComparisonSection writer = new ComparisonSection();
     own.forEach(writer::add);
     List<String> lines = new ArrayList<>(List.of("## " + section.title(), ""));
-    lines.addAll(writer.table.lines());
-    if (!writer.notes.isEmpty()) {
-      lines.add("");
-      lines.addAll(writer.notes);
-    }
+    lines.addAll(writer.speeds.paragraph());
+    lines.addAll(writer.cpuTimes.paragraph());
+    writer.omissions.forEach(omission -> lines.addAll(List.of(omission, "")));
     String anchor = section.title().toLowerCase(Locale.ROOT).replace(' ', '-');
-    lines.addAll(List.of("", "[Method and limits](method.md#%s)".formatted(anchor)));
+    lines.add("[Method and limits](method.md#%s)".formatted(anchor));
     return lines;
-  }
-
-  /** Returns the name of a table's line. */
-  static String title(Series series, Figure figure) {
-    return series.row().title() + ", " + figure.unit();
   }
 
   private void add(Series series) {
     if (series.failure() != null) {
-      notes.add("- %s: %s".formatted(series.row().title(), series.failure()));
+      omissions.add("“%s” failed: %s".formatted(series.title(), series.failure()));
       return;
     }
-    for (Figure figure : series.row().figures()) {
-      for (Entrant rival : series.row().rivals()) {
-        List<String> cells = new ArrayList<>(List.of(title(series, figure), rival.title()));
-        cells.addAll(cells(series, rival, figure));
-        cells.addAll(cells(series, rival, Figure.CPU));
-        table.row(cells);
-      }
+    for (Entrant rival : series.row().rivals()) {
+      series.row().figures().forEach(figure -> add(speeds, series, rival, figure));
+      add(cpuTimes, series, rival, Figure.CPU);
     }
   }
 
-  private List<String> cells(Series series, Entrant rival, Figure figure) {
-    Optional<String> doubt = series.ratioDoubt(rival, figure);
-    doubt.ifPresent(
-        reason ->
-            notes.add(
-                "- %s, compared with %s: %s."
-                    .formatted(title(series, figure), rival.title(), reason)));
-    return List.of(
-        cell(series.median(Entrant.RAFTLOG, figure), series.doubt(Entrant.RAFTLOG, figure)),
-        cell(series.median(rival, figure), series.doubt(rival, figure)),
-        cell(series.ratio(rival, figure), doubt));
-  }
-
-  private static String cell(double value, Optional<String> doubt) {
-    return doubt.isEmpty() ? Figures.number(value) : NOT_RESOLVED;
+  private void add(ComparisonTable table, Series series, Entrant rival, Figure figure) {
+    table.maybeAdd(series, rival, figure);
+    String what =
+        switch (figure) {
+          case RATE -> "rate";
+          case MEDIAN, P99 -> "latency";
+          case CPU -> "CPU time";
+        };
+    series
+        .reasonToOmit(rival, figure)
+        .map(why -> "The %s of “%s” is omitted, because %s.".formatted(what, series.title(), why))
+        .ifPresent(omissions::add);
   }
 }

@@ -26,11 +26,12 @@ public final class Report {
       All replicas and the load share [one machine](#machine-and-commands) and one disk, so use \
       the figures for comparison, not for capacity planning.
 
-      The systems [take turns](method.md#turns) with the same input. A figure is the median of \
-      its turns, and a ratio is the median of raftlog's figure divided by the other's in the same \
-      round. CPU time is for each record, in all of a system's processes.
-      A figure that fails [the rules for publishing](method.md#what-is-published) is *not \
-      resolved*, and the list below its table gives the reason.\
+      The systems [take turns](method.md#turns) with the same input, and a round has one turn of \
+      each system. The result is *no clear difference* if [the ratio's \
+      interval](method.md#ratios-and-intervals) includes 1.
+      The summary selects some loads, and explains the columns. The sections after it compare the \
+      speed and the CPU time of each load. CPU time covers all of a system's processes, and lower \
+      is better.\
       """;
 
   private static final String WORKLOADS =

@@ -1,7 +1,6 @@
 package io.raftlog.benchmarks.report;
 
 import io.raftlog.benchmarks.comparison.Entrant;
-import io.raftlog.benchmarks.comparison.Figure;
 import io.raftlog.benchmarks.comparison.Row;
 import io.raftlog.benchmarks.comparison.Series;
 import java.io.IOException;
@@ -9,13 +8,30 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The main figures of the comparison with Kafka, for its page and for the project's README. */
+/** The main figures of the comparison, for its page and for the project's README. */
 public final class Summary {
-  private static final Set<Row> MAIN_ROWS =
-      Set.of(Row.BULK, Row.SINGLE, Row.LIVE, Row.PIPELINE, Row.PIPELINE_PACED, Row.BACKLOG_8);
+  /** One line of the summary, which shows the row's first figure. */
+  private record Line(Row row, Entrant rival) {}
+
+  /** The embedded rival comes first, then the servers that sync as raftlog does, then the rest. */
+  private static final List<Line> LINES =
+      List.of(
+          new Line(Row.BULK, Entrant.JGROUPS),
+          new Line(Row.BULK, Entrant.KAFKA_FSYNC),
+          new Line(Row.SINGLE, Entrant.KAFKA_FSYNC),
+          new Line(Row.DECIDE, Entrant.POSTGRESQL),
+          new Line(Row.BULK, Entrant.KAFKA),
+          new Line(Row.LIVE, Entrant.KAFKA),
+          new Line(Row.PIPELINE, Entrant.KAFKA),
+          new Line(Row.BACKLOG_1, Entrant.KAFKA),
+          new Line(Row.BACKLOG_8, Entrant.KAFKA));
+
+  private static final String LEGEND =
+      "raftlog always syncs a record to disk (fsync) before acknowledging it. Higher is better for"
+          + " records/s, and lower is better for ms. Each figure is the median of several rounds,"
+          + " and the ratio is the median of raftlog ÷ other in the same round.";
 
   /** In the README, the summary follows this heading, and precedes the link to the full page. */
   private static final String README_HEADING = "## How fast\n\n";
@@ -44,43 +60,27 @@ public final class Summary {
             + text.substring(link));
   }
 
-  /** Returns the main rows whose ratio is resolved, and every load in which Kafka leads. */
+  /** Returns the table, with its legend and the conditions of the measurement. */
   List<String> lines() {
-    Table table = new Table("", "raftlog", "Kafka", "raftlog ÷ Kafka");
-    List<String> leads = new ArrayList<>();
-    for (Series series : results.currentSeries()) {
-      if (series.failure() != null || !series.row().rivals().contains(Entrant.KAFKA)) {
-        continue;
-      }
-      for (Figure figure : series.row().figures()) {
-        String title = ComparisonSection.title(series, figure);
-        if (MAIN_ROWS.contains(series.row())
-            && series.ratioDoubt(Entrant.KAFKA, figure).isEmpty()) {
-          table.row(
-              List.of(
-                  title,
-                  Figures.number(series.median(Entrant.RAFTLOG, figure)),
-                  Figures.number(series.median(Entrant.KAFKA, figure)),
-                  Figures.number(series.ratio(Entrant.KAFKA, figure))));
-        }
-        if (series.isLedBy(Entrant.KAFKA, figure)) {
-          leads.add("- " + (figure == Figure.RATE ? series.row().title() : title));
+    ComparisonTable table = new ComparisonTable();
+    for (Line line : LINES) {
+      for (Series series : results.currentSeries()) {
+        if (series.row() == line.row()) {
+          table.maybeAdd(series, line.rival(), line.row().figures().get(0));
         }
       }
     }
-    List<String> lines = new ArrayList<>(table.lines());
-    lines.addAll(List.of("", conditions()));
-    if (!leads.isEmpty()) {
-      lines.addAll(List.of("", "Kafka is faster in these loads, by more than 10%:", ""));
-      lines.addAll(leads);
-    }
+    List<String> lines = new ArrayList<>(List.of(LEGEND, ""));
+    lines.addAll(table.paragraph());
+    lines.add(conditions());
     return lines;
   }
 
   private String conditions() {
-    return ("Measured at commit %s, with three replicas and the load on one machine (%s), and"
-            + " records of 1.2 kB. raftlog syncs each record to disk before acknowledging it;"
-            + " Kafka does not.")
+    return ("Measured at commit %s, with all replicas and the load on one machine (%s). The rounds"
+            + " share their processes and that host, so results on other machines vary more than"
+            + " the intervals suggest. Events have 100 B. The other records are 1.2 kB of text,"
+            + " which raftlog and Kafka compress, and jgroups-raft does not.")
         .formatted(
             results.runs().stream()
                 .map(Run::commit)

@@ -1,7 +1,9 @@
 package io.raftlog.benchmarks.comparison;
 
-import java.util.List;
+import java.util.Collections;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Builds results of the comparison for tests. */
 public final class Samples {
@@ -18,13 +20,18 @@ public final class Samples {
     return new Turn(1_000, 1, 1, 0, idleShare, millis, millis);
   }
 
-  public static Map<Entrant, Turn> round(Turn raftlog, Turn kafka) {
-    return Map.of(Entrant.RAFTLOG, raftlog, Entrant.KAFKA, kafka);
+  /** Returns a round in which all rivals had the same turn. */
+  public static Map<Entrant, Turn> round(Turn raftlog, Turn rival) {
+    return Stream.of(Entrant.values())
+        .collect(Collectors.toMap(one -> one, one -> one == Entrant.RAFTLOG ? raftlog : rival));
   }
 
-  /** Returns two runs of one round each, in which only raftlog's turn differs. */
-  public static Series series(Row row, Turn first, Turn second, Turn kafka) {
+  /** Returns six rounds, of which half have raftlog's first turn, and half its second. */
+  public static Series series(Row row, Turn first, Turn second, Turn rival) {
     return new Series(
-        row, List.of(List.of(round(first, kafka)), List.of(round(second, kafka))), null);
+        row,
+        0,
+        Stream.of(first, second).map(own -> Collections.nCopies(3, round(own, rival))).toList(),
+        null);
   }
 }

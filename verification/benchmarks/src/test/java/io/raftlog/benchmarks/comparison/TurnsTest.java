@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
 
 class TurnsTest {
@@ -38,7 +39,7 @@ class TurnsTest {
 
     assertThat(contenders.entrants).hasSize(8).startsWith(RAFTLOG, RAFTLOG, RAFTLOG, KAFKA);
     assertThat(series.runs()).hasSize(2).allMatch(rounds -> rounds.size() == 1);
-    assertThat(series.ratioDoubt(KAFKA, Figure.RATE)).isEmpty();
+    assertThat(series.reasonToOmit(KAFKA, Figure.RATE)).isEmpty();
   }
 
   @Test
@@ -49,7 +50,7 @@ class TurnsTest {
         new Turns(contenders, 1, Duration.ofSeconds(3)).measure(List.of(Row.LIVE)).get(0);
 
     assertThat(contenders.entrants).hasSize(2 * 3 + 4);
-    assertThat(series.doubt(RAFTLOG, Figure.RATE)).get().asString().contains("JIT compiler");
+    assertThat(series.reasonToOmit(KAFKA, Figure.RATE)).get().asString().contains("JIT compiler");
   }
 
   @Test
@@ -61,6 +62,50 @@ class TurnsTest {
     assertThat(all.get(1).runs()).hasSize(2);
   }
 
+  @Test
+  void shouldHalveTheRateOfAllEntrantsUntilEachLeavesCoresIdle() throws InterruptedException {
+    contenders.isBusy = (entrant, perSecond) -> perSecond > (entrant == KAFKA ? 125 : 250);
+
+    Series series = measure(Row.LIVE_PACED);
+
+    assertThat(contenders.rates).containsExactly(500, 500, 250, 250, 125, 125, 125, 125);
+    assertThat(contenders.opened).hasSize(1);
+    assertThat(series.runs()).hasSize(2);
+    assertThat(series.title()).endsWith(" at 125 records/s");
+    assertThat(series.reasonToOmit(KAFKA, Figure.P99)).isEmpty();
+  }
+
+  @Test
+  void shouldRepeatBothRunsIfOnlyTheSecondIsTooBusy() throws InterruptedException {
+    contenders.isBusy = (entrant, perSecond) -> perSecond == 500 && contenders.rates.size() > 2;
+
+    assertThat(measure(Row.LIVE_PACED).runs()).hasSize(2);
+    assertThat(contenders.rates).containsExactly(500, 500, 500, 500, 250, 250, 250, 250);
+  }
+
+  @Test
+  void shouldStopAtAnEighthOfTheRateAndPublishNoLatency() throws InterruptedException {
+    contenders.isBusy = (entrant, perSecond) -> true;
+
+    Series series = measure(Row.PIPELINE_PACED);
+
+    assertThat(contenders.rates).hasSize(10).endsWith(250, 125, 125, 125, 125);
+    assertThat(series.reasonToOmit(KAFKA, Figure.MEDIAN)).isPresent();
+  }
+
+  @Test
+  void shouldNotRepeatABusyRowThatHasNoFixedRate() throws InterruptedException {
+    contenders.isBusy = (entrant, perSecond) -> true;
+
+    measure(Row.LIVE);
+
+    assertThat(contenders.rates).containsExactly(0, 0, 0, 0);
+  }
+
+  private Series measure(Row row) throws InterruptedException {
+    return new Turns(contenders, 1, Duration.ZERO).measure(List.of(row)).get(0);
+  }
+
   /** Each turn takes one second. */
   private static final class Fake implements Turns.Contenders {
     static final Row FAILING = Row.BULK;
@@ -68,6 +113,8 @@ class TurnsTest {
     final List<Row> opened = new ArrayList<>();
     final List<Row> rows = new ArrayList<>();
     final List<Entrant> entrants = new ArrayList<>();
+    final List<Integer> rates = new ArrayList<>();
+    BiPredicate<Entrant, Integer> isBusy = (entrant, perSecond) -> false;
     int coldTurns;
 
     @Override
@@ -76,13 +123,15 @@ class TurnsTest {
     }
 
     @Override
-    public Turn take(Row row, Entrant entrant) throws IOException {
+    public Turn take(Row row, Entrant entrant, int perSecond) throws IOException {
       if (row == FAILING) {
         throw new IOException("no disk");
       }
       rows.add(row);
       entrants.add(entrant);
-      return new Turn(1_000, 1, 2, rows.size() <= coldTurns ? 1 : 0, 0, 0, 0);
+      rates.add(perSecond);
+      double idleShare = isBusy.test(entrant, perSecond) ? 0.1 : 0.3;
+      return new Turn(1_000, 1, 2, rows.size() <= coldTurns ? 1 : 0, idleShare, 0, 0);
     }
   }
 }

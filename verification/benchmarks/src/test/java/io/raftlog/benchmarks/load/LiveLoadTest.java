@@ -39,6 +39,18 @@ class LiveLoadTest {
   }
 
   @Test
+  void shouldSendAtALoweredRate() throws Exception {
+    run(Row.LIVE_PACED, 3, (number, handle) -> handle.run());
+    load.pace(20);
+    long startNanos = System.nanoTime();
+
+    load.run();
+
+    // The third record is due after 100 ms, instead of 4 ms at the row's own rate.
+    assertThat(System.nanoTime() - startNanos).isGreaterThanOrEqualTo(100_000_000);
+  }
+
+  @Test
   void shouldNotTimeRedeliveries() throws Exception {
     assertThat(run(Row.LIVE_PACED, 10, LiveLoadTest::twice).getTotalCount()).isEqualTo(9);
   }
