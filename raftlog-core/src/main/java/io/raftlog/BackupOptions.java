@@ -6,8 +6,9 @@ import java.util.Map;
 
 /**
  * Options of the {@linkplain RaftLogNode.Builder#backup(java.nio.file.Path) scheduled backup}.
- * Immutable; start from {@link #DEFAULT}. Give all members the same options, because any member may
- * prune the folder.
+ * Immutable; start from {@link #DEFAULT}. Give all members the same options. If their periods
+ * differ, the folder keeps its files for the longest periods that any member has had in the last
+ * seven days.
  */
 public final class BackupOptions {
   /** Adds a restore point every 30 seconds, and keeps the points for 35 days. */

@@ -54,6 +54,7 @@ final class ChangeParameters {
     accept("action", Route.CHANGE_MEMBERS);
     BY_ROUTE.put(Route.ERASE_DELETED_LOGS, List.of());
     BY_ROUTE.put(Route.ADD_RESTORE_POINT, List.of());
+    BY_ROUTE.put(Route.TAKE_OVER_BACKUP, List.of());
   }
 
   private ChangeParameters() {}

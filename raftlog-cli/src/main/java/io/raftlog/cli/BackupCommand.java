@@ -50,6 +50,12 @@ final class BackupCommand extends Action {
           "With --dir: truncate each log before its first corrupted entry. Later records are lost.")
   boolean salvage;
 
+  @Option(
+      names = "--take-over",
+      description =
+          "Make this cluster the owner of FOLDER, once after a restore. Fails while the earlier cluster still writes to it.")
+  boolean takeOver;
+
   @Override
   Exit run(Terminal terminal) throws IOException {
     if (directories.isEmpty() ? salvage : !connection.nodes.isEmpty()) {
@@ -64,6 +70,11 @@ final class BackupCommand extends Action {
     Path file = FolderLocations.parse(destination);
     if (destination.endsWith("/") || Files.isDirectory(file)) {
       return addPoint(file, terminal);
+    }
+    if (takeOver) {
+      throw new Failure(
+          Exit.USAGE,
+          "--take-over needs a backup folder, but %s is no directory".formatted(destination));
     }
     ClusterBackup backup;
     try (BackupFile target = new BackupFile(file)) {
@@ -85,10 +96,15 @@ final class BackupCommand extends Action {
       throw new Failure(
           Exit.USAGE, "--dir writes a ZIP file, but %s is a folder".formatted(destination));
     }
-    BackupView.Run run =
-        connection
-            .open(terminal)
-            .any(node -> node.call(Endpoint.Query.of(Route.ADD_RESTORE_POINT)));
+    if (takeOver && new BackupFolder(folder).hours().isEmpty()) {
+      // The member would take its configured folder, which the user may not mean.
+      throw new Failure(
+          Exit.FAILED,
+          "nothing was taken over, because %s has no restore points; pass the members' folder as this host sees it, or leave out --take-over to begin an empty folder"
+              .formatted(destination));
+    }
+    Route<BackupView.Run> route = takeOver ? Route.TAKE_OVER_BACKUP : Route.ADD_RESTORE_POINT;
+    BackupView.Run run = connection.open(terminal).any(node -> node.call(Endpoint.Query.of(route)));
     if (!contains(folder, run)) {
       throw new Failure(
           Exit.FAILED,

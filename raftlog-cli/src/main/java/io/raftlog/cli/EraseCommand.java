@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -108,25 +109,31 @@ final class EraseCommand extends Action {
     requireOneCluster(confirmed);
     survey.nodes().values().stream()
         .flatMap(node -> Stream.ofNullable(node.backup()))
-        .map(this::describeCopies)
-        .distinct()
-        .forEach(terminal::note);
+        .collect(Collectors.groupingBy(BackupView::folder, TreeMap::new, Collectors.toList()))
+        .forEach((folder, views) -> terminal.note(describeCopies(folder, views)));
     return Exit.OK;
   }
 
-  /** With {@code --deleted-logs}, the names are unknown, so the longest period applies. */
-  private String describeCopies(BackupView backup) {
-    long millis =
-        backup.keepRecordsMillis().entrySet().stream()
-            .filter(period -> log == null || period.getKey().equals(log))
-            .map(Map.Entry::getValue)
-            .reduce(backup.keepMillis(), Math::max);
-    return "the backup folder %s keeps these records until about %s%s"
+  /** The folder applies the longest period of any member. */
+  private String describeCopies(String folder, List<BackupView> views) {
+    long millis = views.stream().mapToLong(this::keepMillis).max().orElseThrow();
+    return "the backup folder %s keeps these records until about %s%s%s"
         .formatted(
-            backup.folder(),
+            folder,
             LocalDate.ofInstant(
                 Instant.now().plusMillis(millis).plus(PRUNING_DELAY), ZoneOffset.UTC),
-            log == null ? "" : ", or longer if the log still has records of the same day");
+            log == null ? "" : ", or longer if the log still has records of the same day",
+            views.stream().anyMatch(BackupView::healthy)
+                ? ""
+                : ". That date moves for as long as the folder is unhealthy; see `raftlog status`");
+  }
+
+  /** With {@code --deleted-logs}, the names are unknown, so the longest period applies. */
+  private long keepMillis(BackupView backup) {
+    return backup.keepRecordsMillis().entrySet().stream()
+        .filter(period -> log == null || period.getKey().equals(log))
+        .map(Map.Entry::getValue)
+        .reduce(backup.keepMillis(), Math::max);
   }
 
   /** Returns for each node the random ids that its logs received when they were bootstrapped. */

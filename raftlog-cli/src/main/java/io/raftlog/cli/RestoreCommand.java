@@ -3,6 +3,7 @@ package io.raftlog.cli;
 import io.raftlog.ClusterBackup;
 import io.raftlog.internal.backup.folder.Point;
 import io.raftlog.internal.backup.restore.RestoreTime;
+import io.raftlog.internal.shared.FolderLocations;
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,7 +92,15 @@ final class RestoreCommand extends Action {
               .formatted(time == null ? point : time));
     }
     terminal.text(NewMember.OFFSET_WARNING);
+    terminal.text(backupAdvice(restored, isFolder));
     return Exit.OK;
+  }
+
+  private String backupAdvice(ClusterBackup restored, boolean isFolder) {
+    return restored.clusterId().equals(member.cluster)
+        ? "The new cluster adds nothing to the old cluster's backup folder until you run `raftlog backup %s --take-over`. Run it once after the start, unless this is a rehearsal."
+            .formatted(isFolder ? FolderLocations.format(backup) : "FOLDER")
+        : "The cluster has a new name, so give it a new backup folder.";
   }
 
   /** Returns null if {@code --at} is absent or names a point. */

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlog.BackupOptions;
+import io.raftlog.ClusterBackup;
 import io.raftlog.RaftLogNode;
 import io.raftlog.internal.backup.folder.BackupFolder;
 import io.raftlog.internal.shared.NodeInternals;
+import io.raftlog.memory.MemoryStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,6 +62,29 @@ class BackupFolderStatusTest {
     assertThat(shell.fails(Exit.FAILED, "backup", other + "/unmounted/"))
         .contains("did not receive");
     assertThat(other).isEmptyDirectory();
+  }
+
+  @Test
+  void shouldContinueTheFolderOfAnotherClusterOnlyAfterATakeOver() throws IOException {
+    BackupOptions often = BackupOptions.DEFAULT.withInterval(Duration.ofSeconds(1));
+    RaftLogNode first = start(builder -> builder.backup(folder, often));
+    ClusterBackup.addTo(first, folder);
+    first.close();
+    MemoryStorage restored = new MemoryStorage();
+    ClusterBackup.restore(restored, ClusterBackup.verify(folder).clusterId(), "n1", folder);
+    RaftLogNode node = start(builder -> builder.storage(restored.reopened()).backup(folder, often));
+    await()
+        .until(() -> NodeInternals.of(node).report().backup().orElseThrow().failure().isPresent());
+    String step = "raftlog backup %s --take-over".formatted(folder);
+
+    assertThat(shell.fails(Exit.PROBLEM_FOUND, "status")).contains(step);
+    assertThat(shell.fails(Exit.FAILED, "backup", folder)).contains(step);
+    assertThat(shell.fails(Exit.FAILED, "backup --take-over", other)).contains("no restore points");
+    assertThat(shell.fails(Exit.USAGE, "backup --take-over", other.resolve("a.zip")))
+        .contains("needs a backup folder");
+    await().pollInSameThread().untilAsserted(() -> shell.ok("backup --take-over", folder));
+
+    assertThat(shell.ok("status")).contains("Healthy");
   }
 
   @Test

@@ -40,8 +40,9 @@ public final class LogReplacement {
     /** Returns the offset up to which a formation of the log can be restored already, or 0. */
     long endOffset(String formation);
 
-    /** Durably stores an export, and returns its path. */
-    Path save(String name, BackupTarget.Content export) throws IOException;
+    /** Durably stores the export of a member's log, which has this formation. Returns its path. */
+    Path save(NodeStorage member, String formation, String name, BackupTarget.Content export)
+        throws IOException;
   }
 
   /**
@@ -91,7 +92,9 @@ public final class LogReplacement {
           }
 
           @Override
-          public Path save(String name, BackupTarget.Content export) throws IOException {
+          public Path save(
+              NodeStorage member, String formation, String name, BackupTarget.Content export)
+              throws IOException {
             BackupTarget.of(file.resolveSibling(name)).write(export);
             return file.resolveSibling(name);
           }
@@ -196,7 +199,7 @@ public final class LogReplacement {
       WriteWaiter waiter = new WriteWaiter("restore the log again");
       LogStorage old = isStored ? node.openLog(storageId, waiter) : null;
       Effect effect = preview(old);
-      Path saved = old != null && effect.unsavedRecords() > 0 ? save(old, nodeId) : null;
+      Path saved = old != null && effect.unsavedRecords() > 0 ? save(node, old, nodeId) : null;
       catalog.markReplacement(name);
       if (!node.deleteLog(storageId)) {
         catalog.markReplacement(null);
@@ -220,7 +223,7 @@ public final class LogReplacement {
     }
   }
 
-  private Path save(LogStorage old, String nodeId) throws IOException {
+  private Path save(NodeStorage node, LogStorage old, String nodeId) throws IOException {
     String name = contents.logId();
     LogCopies copy = new LogCopies(name, List.of(old));
     IntactPart part = IntactPart.of(copy);
@@ -229,6 +232,8 @@ public final class LogReplacement {
     }
     long lastIndex = part.header().lastIndex();
     return archive.save(
+        node,
+        ImportState.hardState(new ShiftedStorage(old).storedState()).formation().toString(),
         "%s-%s-%s.backup".formatted(name, nodeId, System.currentTimeMillis()),
         (file, out) ->
             LogExport.write(

@@ -74,6 +74,7 @@ public final class StoredLog {
   public static Names names(Collection<String> storageIds, Function<String, LogStorage> open) {
     Map<String, String> names = new TreeMap<>();
     storageIds.forEach(id -> names.put(id, id));
+    names.remove(FolderMemory.STORAGE_ID);
     if (names.remove(StoredCatalog.STORAGE_ID) == null) {
       return new Names(names, null);
     }

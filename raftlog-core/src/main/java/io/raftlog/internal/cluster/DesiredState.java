@@ -23,16 +23,16 @@ record DesiredState(
    * id of its new storage (its incarnation). That roster update can be committed only by a majority
    * of the catalog's old voters.
    *
-   * @param isListening whether this node, if it has no roster, is still waiting for an existing
-   *     cluster to send one
+   * @param onlyJoins whether this node, if it has no roster, waits for an existing cluster: it is
+   *     still listening for one, or has a {@link ClusterContext#bootstrapObstacle} and no data
    */
-  static boolean mayBootstrap(Roster roster, Member self, boolean isListening) {
+  static boolean mayBootstrap(Roster roster, Member self, boolean onlyJoins) {
     return roster.isAgreed()
         ? roster
             .member(self.node())
             .filter(member -> member.incarnation().equals(self.incarnation()))
             .isPresent()
-        : !isListening;
+        : !onlyJoins;
   }
 
   Roster roster() {

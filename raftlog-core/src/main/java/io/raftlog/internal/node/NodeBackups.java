@@ -1,6 +1,7 @@
 package io.raftlog.internal.node;
 
 import io.raftlog.internal.backup.ExportWaits;
+import io.raftlog.internal.backup.FolderMemory;
 import io.raftlog.internal.backup.LogCut;
 import io.raftlog.internal.backup.RunningBackup;
 import io.raftlog.internal.cluster.catalog.Catalog;
@@ -10,7 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Gives backups and exports access to a node's logs. Thread-safe. */
-record NodeBackups(NodeConfig config, Node node, LocalLogs logs, NodeRuntime runtime)
+record NodeBackups(
+    NodeConfig config, Node node, LocalLogs logs, NodeRuntime runtime, FolderMemory folders)
     implements RunningBackup.Member {
   @Override
   public String id() {
@@ -25,6 +27,16 @@ record NodeBackups(NodeConfig config, Node node, LocalLogs logs, NodeRuntime run
   @Override
   public boolean isReady() {
     return node.isReady();
+  }
+
+  @Override
+  public boolean hasData() {
+    return node.cluster().hasData();
+  }
+
+  @Override
+  public String firstVoter() {
+    return node.cluster().firstVoter().value();
   }
 
   @Override

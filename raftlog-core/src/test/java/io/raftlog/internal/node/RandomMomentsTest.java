@@ -87,7 +87,7 @@ class RandomMomentsTest {
     start("b", 45_000);
     start("c", -30_000);
     await().atMost(Duration.ofSeconds(30)).until(() -> nodes.stream().allMatch(Node::isReady));
-    nodes.get(0).backUpTo(folder);
+    nodes.get(0).backUpTo(folder, false);
     long from = clock.addAndGet(60_000);
     FutureTask<Void> pipeline = new FutureTask<>(this::runPipeline);
     new Thread(pipeline).start();
@@ -98,7 +98,7 @@ class RandomMomentsTest {
       switch (random.nextInt(4)) {
         case 0 -> get(node.log("orders").trimBefore(saved));
         case 1 -> {
-          node.backUpTo(folder);
+          node.backUpTo(folder, false);
           saved = handled;
         }
         default -> transfer(LOGS.get(random.nextInt(2)), node);
@@ -110,7 +110,7 @@ class RandomMomentsTest {
     isOver.set(true);
     pipeline.get(30, SECONDS);
     long to = clock.getAndAdd(HOUR_MILLIS);
-    nodes.get(0).backUpTo(folder);
+    nodes.get(0).backUpTo(folder, false);
 
     for (int i = 0; i < MOMENTS; i++) {
       check(random.nextLong(from, to));

@@ -31,6 +31,15 @@ public final class RestorePoints {
   }
 
   public BackupView.Run add(AdminCall request) throws IOException {
+    return run(request, false);
+  }
+
+  /** See {@link ClusterBackup#takeOver}. */
+  public BackupView.Run takeOver(AdminCall request) throws IOException {
+    return run(request, true);
+  }
+
+  private BackupView.Run run(AdminCall request, boolean takeOver) throws IOException {
     Path folder = NodeInternals.of(node).report().backup().map(BackupStatus::folder).orElse(null);
     if (folder == null) {
       throw new ProblemException(
@@ -46,7 +55,7 @@ public final class RestorePoints {
     }
     CompletableFuture<BackupView.Run> run =
         CompletableFuture.supplyAsync(
-            () -> addTo(folder),
+            () -> addTo(folder, takeOver),
             task ->
                 ModuleThreads.factory("raftlog-" + node.id() + "-admin-backup")
                     .newThread(task)
@@ -55,10 +64,11 @@ public final class RestorePoints {
     return request.awaitChange(run);
   }
 
-  private BackupView.Run addTo(Path folder) {
+  private BackupView.Run addTo(Path folder, boolean takeOver) {
     String location = FolderLocations.format(folder);
     try {
-      BackupRun run = ClusterBackup.addTo(node, folder);
+      BackupRun run =
+          takeOver ? ClusterBackup.takeOver(node, folder) : ClusterBackup.addTo(node, folder);
       return new BackupView.Run(
           node.id().value(),
           location,
@@ -69,8 +79,11 @@ public final class RestorePoints {
           run.omissions(),
           run.gaps());
     } catch (IOException e) {
+      // The message of a file system's exception is often only a path.
+      Object cause = e.getClass() == IOException.class ? e.getMessage() : e;
       throw new ProblemException(
-          Problem.Kind.REFUSED, "node %s cannot add to %s: %s".formatted(node.id(), location, e));
+          Problem.Kind.REFUSED,
+          "node %s cannot add to %s: %s".formatted(node.id(), location, cause));
     } finally {
       permit.release();
     }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param newestPointMillis the time of the newest restore point; null until the member has seen one
  * @param ageMillis the age of that point. Without a point, the time since the member started
  * @param failure why the member's last use of the folder failed; null after a success
- * @param keepMillis how long the folder keeps its restore points
+ * @param keepMillis how long the folder keeps its restore points: the longest period that the
+ *     members have recently announced
  * @param keepRecordsMillis the longer periods for which the folder keeps records, by log name
  */
 public record BackupView(

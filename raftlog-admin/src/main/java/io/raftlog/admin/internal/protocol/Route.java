@@ -41,6 +41,8 @@ public final class Route<T> {
   public static final Route<InputStream> BACKUP = download("backup");
   public static final Route<BackupView.Run> ADD_RESTORE_POINT =
       post("backup/point", BackupView.Run.class, Load.DATA);
+  public static final Route<BackupView.Run> TAKE_OVER_BACKUP =
+      post("backup/take-over", BackupView.Run.class, Load.DATA);
   public static final Route<InputStream> EXPORT = download("export");
   public static final Route<NodeView.LogChange> CREATE_LOG =
       post("logs/create", NodeView.LogChange.class, Load.CONTROL);

@@ -1,6 +1,8 @@
 package io.raftlog.internal.backup.folder;
 
+import io.raftlog.internal.shared.FolderLocations;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -27,17 +29,24 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code logs/NAME_FORMATION_SEQUENCE/} is a {@link Chain}: one log's entries and
  *       checkpoints.
  *   <li>{@code repairs/CHAIN} is an empty file that asks the next run to repair a chain.
+ *   <li>{@code options/} has the members' {@link Announcements}, {@code running/} the {@link
+ *       RunMarker} of a long run, and {@code replaced/} the {@link ReplacedLogs}.
  * </ul>
  *
  * <p>Files never change, and a point is written after all that it refers to. Files are only
  * created, listed, read and deleted, because object stores cannot rename, append or lock. A killed
  * run may therefore leave an incomplete file, which {@link FolderFiles} detects by its checksum.
+ * Files with other names, such as those that macOS and Windows leave, are ignored.
  */
 public final class BackupFolder {
   static final long HOUR_MILLIS = TimeUnit.HOURS.toMillis(1);
+
+  /** Matches a node id, but not the suffix that a file manager adds to a copy. */
+  static final String MEMBER = "[A-Za-z0-9._-]+";
+
   private static final Pattern HOUR = Pattern.compile("(\\d{12})-(\\d+)");
   private static final Pattern POINT =
-      Pattern.compile("((\\d{12})-(\\d+)-([^+]+))(?:\\+(\\d+)\\+(.+))?");
+      Pattern.compile("((\\d{12})-(\\d+)-(%s))(?:\\+(\\d+)\\+(%s))?".formatted(MEMBER, MEMBER));
 
   /**
    * A directory of points.
@@ -106,6 +115,11 @@ public final class BackupFolder {
     return root;
   }
 
+  /** The folder as users name it: an absolute path or a URI. */
+  String location() {
+    return FolderLocations.format(root);
+  }
+
   /**
    * Lists the directories of points, oldest first. After a clock has been set back, their times are
    * not ascending.
@@ -163,11 +177,33 @@ public final class BackupFolder {
   }
 
   List<String> requestedRepairs() throws IOException {
-    return FolderFiles.list(repairs, Chain.NAME).stream().map(Matcher::group).toList();
+    return listShared(repairs, Chain.NAME).stream().map(Matcher::group).toList();
   }
 
   void endRepair(String chain) throws IOException {
     Files.deleteIfExists(repairs.resolve(chain));
+  }
+
+  Path replaced() {
+    return FolderFiles.directory(root, "replaced");
+  }
+
+  /**
+   * Creates the directories to which the command line writes, so that they belong to the service's
+   * user even if the command runs as root.
+   */
+  void createSharedDirectories() throws IOException {
+    FolderFiles.createDirectory(repairs);
+    FolderFiles.createDirectory(replaced());
+  }
+
+  /** Lists a shared directory, or nothing if another user has created it and owns it. */
+  static List<Matcher> listShared(Path directory, Pattern names) throws IOException {
+    try {
+      return FolderFiles.list(directory, names);
+    } catch (AccessDeniedException e) {
+      return List.of();
+    }
   }
 
   /** Chooses the path of the point after {@code previous}, and creates its directory. */
@@ -200,7 +236,7 @@ public final class BackupFolder {
         .resolveSibling(file.name() + "+" + file.confirmedMillis() + "+" + file.member());
   }
 
-  private static void touch(Path file) throws IOException {
+  static void touch(Path file) throws IOException {
     if (!Files.exists(file)) {
       Files.write(file, new byte[0]);
     }

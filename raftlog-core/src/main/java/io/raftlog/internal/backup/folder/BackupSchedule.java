@@ -1,18 +1,22 @@
 package io.raftlog.internal.backup.folder;
 
 import io.raftlog.BackupOptions;
+import io.raftlog.BackupRun;
 import io.raftlog.internal.backup.RunningBackup;
 import io.raftlog.internal.shared.BackupStatus;
 import io.raftlog.internal.shared.ModuleThreads;
 import io.raftlog.internal.support.Rounds;
 import io.raftlog.internal.support.threads.RoundThread;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,12 +25,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs a member's scheduled backup. One thread looks at the folder, and adds a point when it is the
  * member's {@link Turn}. A second thread does the daily {@link Pruning}, which thus delays no
- * point. No other thread accesses the folder, so a hung folder delays nothing else. The threads are
- * never interrupted, because interrupting a thread in a file channel waits for its write.
+ * point. Only a run on request accesses the folder on another thread, so a hung folder delays
+ * nothing else. The threads are never interrupted, because interrupting a thread in a file channel
+ * waits for its write.
  */
 public final class BackupSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
   private static final long START_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** The pause while the member waits for an operator, or for the first point. */
+  private static final long WAIT_POLL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** The longest pause, which must be shorter than the life of a hold. */
   private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -42,13 +50,22 @@ public final class BackupSchedule {
   private final Rounds runs;
   private final Rounds prunings;
   private final AtomicInteger busyThreads = new AtomicInteger();
-  private @Nullable Turn turn;
+  private final Ownership ownership;
+  private final BootstrapGuard guard;
+  private final DailyCheck check;
+
+  /** Keeps the schedule and a run on request from copying the same entries. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private final FolderWriter writer;
+  private long guardDueNanos;
   private long prunedDay = -1;
 
   /** The last look that found a point of this cluster. */
   private volatile @Nullable Turn own;
 
   private volatile @Nullable String runFailure;
+  private volatile @Nullable String checkFailure;
   private volatile @Nullable String pruningFailure;
   private volatile boolean isStopped;
 
@@ -59,6 +76,11 @@ public final class BackupSchedule {
     this.member = member;
     this.rank = rank;
     this.startNanos = member.nowNanos();
+    this.writer = new FolderWriter(folder, member, options.interval());
+    this.ownership = writer.ownership;
+    this.guard = new BootstrapGuard(ownership);
+    this.guardDueNanos = startNanos;
+    this.check = new DailyCheck(folder, member.id(), options);
     this.runs = thread("backup", this::round);
     this.prunings = thread("backup-pruning", this::prune);
   }
@@ -84,58 +106,130 @@ public final class BackupSchedule {
   /** Looks at the folder, adds a point if one is due, and returns the pause until the next look. */
   long round() {
     long interval = options.interval().toNanos();
-    if (turn == null && !member.isReady() && member.nowNanos() - startNanos < interval) {
-      return Math.min(interval, START_POLL_NANOS);
-    }
     long pause = interval;
+    lock.lock();
     try {
-      Optional<Point> newest = FolderRun.newest(folder, member);
-      if (newest.isEmpty() && own != null) {
-        throw new IOException(
-            "its restore points have disappeared; mount its volume, or begin a new backup with `raftlog backup FOLDER`");
+      if (!member.hasData()) {
+        pause = START_POLL_NANOS;
+        guardBootstrap();
+      } else if (own == null && !member.isReady() && member.nowNanos() - startNanos < interval) {
+        pause = START_POLL_NANOS;
+      } else {
+        pause = lookAndAdd();
       }
-      long delay = see(newest.orElse(null));
-      if (delay <= 0) {
-        Point point = FolderRun.add(folder, member, newest, member::nowMillis).point();
-        delay = see(point);
-        if (point.day() != prunedDay) {
-          prunedDay = point.day();
-          prunings.wakeUp();
-        }
-      }
-      pause = Math.min(pause, delay);
     } catch (IOException | RuntimeException e) {
       runFailure = report("cannot add to", e, runFailure);
+    } finally {
+      lock.unlock();
     }
-    return Math.min(pause, MAX_PAUSE_NANOS);
+    return Math.min(Math.min(pause, interval), MAX_PAUSE_NANOS);
   }
 
-  /** Records the newest point, and returns the time until this member's next run. */
-  private long see(@Nullable Point point) {
-    Turn now = Turn.after(turn, point, member.nowNanos(), member.nowMillis());
-    boolean isNew = turn == null || now.pointNanos() != turn.pointNanos();
-    long interval = options.interval().toNanos();
-    turn = now;
-    if (point == null || !FolderRun.isOwn(point, member)) {
-      runFailure =
-          point == null ? runFailure : "another cluster of the same name wrote the newest point";
-      return now.delayNanos(false, rank, interval);
+  private void guardBootstrap() throws IOException {
+    if (member.nowNanos() - guardDueNanos >= 0) {
+      guardDueNanos = member.nowNanos() + WAIT_POLL_NANOS;
+      guard.look();
+      runFailure = null;
     }
-    own = now;
-    if (isNew || now.lookNanos() - now.pointNanos() < interval) {
+  }
+
+  private long lookAndAdd() throws IOException {
+    Turn now = writer.look();
+    Point newest = now.newest();
+    long interval = options.interval().toNanos();
+    if (newest == null || !ownership.isOwn(newest)) {
+      check.reset();
+      checkFailure = null;
+      if (!mayBegin(newest)) {
+        return WAIT_POLL_NANOS;
+      }
+    } else {
+      seeOwn(now, newest);
+    }
+    boolean isWriter = newest == null || newest.file().member().equals(member.id());
+    long delay = now.delayNanos(isWriter, rank, interval);
+    if (delay > 0) {
+      return delay;
+    }
+    Point point = writer.add(check.incompleteChains(), false).point();
+    seeOwn(writer.lastLook(), point);
+    if (point.day() != prunedDay) {
+      prunedDay = point.day();
+      prunings.wakeUp();
+    }
+    return writer.lastLook().delayNanos(true, rank, interval);
+  }
+
+  /** Whether this member writes the first point of its cluster. If not, the status says why. */
+  private boolean mayBegin(@Nullable Point foreign) {
+    if (foreign != null && !member.isReady()) {
+      runFailure = "cannot tell which cluster wrote the backup folder until this member is ready";
+      return false;
+    }
+    try {
+      if (foreign != null) {
+        throw ownership.foreign();
+      }
+      ownership.checkMayBegin();
+      return true;
+    } catch (IOException e) {
+      runFailure = report("cannot add to", e, runFailure);
+      return false;
+    }
+  }
+
+  /**
+   * Records a point of this cluster. A failed check must not keep the member from adding points.
+   */
+  private void seeOwn(Turn now, Point point) {
+    Turn last = own;
+    if (last == null
+        || now.pointNanos() != last.pointNanos()
+        || now.lookNanos() - now.pointNanos() < options.interval().toNanos()) {
       FolderRun.hold(folder, point, member);
       runFailure = null;
     }
-    return now.delayNanos(point.file().member().equals(member.id()), rank, interval);
+    try {
+      ownership.remember(point);
+      check.run(point);
+      checkFailure = null;
+    } catch (IOException | RuntimeException e) {
+      checkFailure = report("cannot rely on", e, checkFailure);
+    }
+    own = now;
   }
 
-  /** Prunes the folder, and returns the pause until a retry. */
-  long prune() {
-    Point newest = Optional.ofNullable(own).map(Turn::newest).orElseThrow();
+  /** Whether a path is this schedule's folder. Any thread may call this. */
+  public boolean isFor(Path path) {
+    return folder.location().equals(new BackupFolder(path).location());
+  }
+
+  /** Runs {@link FolderWriter#addOnRequest} on the calling thread, between two scheduled runs. */
+  public BackupRun addOnRequest(boolean takeOver) throws IOException {
     try {
-      Pruning pruning = new Pruning(folder, newest, () -> isStopped);
-      pruning.prune(options);
-      pruning.merge();
+      lock.lockInterruptibly();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while the scheduled backup was running");
+    }
+    try {
+      BackupRun run = writer.addOnRequest(takeOver);
+      seeOwn(writer.lastLook(), Objects.requireNonNull(writer.lastLook().newest()));
+      return run;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Prunes the folder if this cluster still owns it, and returns the pause until a retry. */
+  long prune() {
+    try {
+      Optional<Point> newest = ownership.newest().filter(ownership::isOwn);
+      if (newest.isPresent()) {
+        Pruning pruning = new Pruning(folder, newest.get(), () -> isStopped);
+        pruning.prune(options);
+        pruning.merge();
+      }
       pruningFailure = null;
       return Long.MAX_VALUE;
     } catch (IOException | RuntimeException e) {
@@ -145,24 +239,43 @@ public final class BackupSchedule {
   }
 
   private String report(String what, Exception e, @Nullable String previous) {
+    boolean isExpected = e instanceof Ownership.NotBegunException;
     // The message of a file system's exception is often only a path.
-    Object cause = e.getClass() == IOException.class ? e.getMessage() : e;
+    String cause =
+        isExpected || e.getClass() == IOException.class
+            ? e.getMessage()
+            : e + "; check that the folder is mounted and writable";
     String failure = "%s the backup folder: %s".formatted(what, cause);
-    if (!failure.equals(previous) && !isStopped) {
+    if (failure.equals(previous) || isStopped) {
+      return failure;
+    }
+    if (isExpected) {
+      LOG.info("node={} folder={} {}", member.id(), folder.root(), failure);
+    } else {
       LOG.warn("node={} folder={} {}; retrying", member.id(), folder.root(), failure, e);
     }
     return failure;
   }
 
-  /** Any thread may call this method and the following methods, which never block. */
+  /**
+   * See {@link BootstrapGuard#obstacle}. Any thread may call this method and the following methods,
+   * which never block.
+   */
+  public Optional<String> bootstrapObstacle() {
+    return guard.obstacle();
+  }
+
   public BackupStatus status() {
     Optional<Turn> seen = Optional.ofNullable(own);
     return new BackupStatus(
         folder.root(),
-        options,
+        check.periods(),
         seen.map(Turn::newest).map(point -> Instant.ofEpochMilli(point.completeMillis())),
         Duration.ofNanos(member.nowNanos() - seen.map(Turn::pointNanos).orElse(startNanos)),
-        Optional.ofNullable(runFailure).or(() -> Optional.ofNullable(pruningFailure)));
+        Optional.ofNullable(runFailure)
+            .or(() -> member.hasData() ? Optional.empty() : guard.obstacle())
+            .or(() -> Optional.ofNullable(checkFailure))
+            .or(() -> Optional.ofNullable(pruningFailure)));
   }
 
   public void stop() {

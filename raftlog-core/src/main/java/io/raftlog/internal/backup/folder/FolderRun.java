@@ -2,6 +2,7 @@ package io.raftlog.internal.backup.folder;
 
 import io.raftlog.BackupRun;
 import io.raftlog.internal.backup.LogCut;
+import io.raftlog.internal.backup.LogExport;
 import io.raftlog.internal.backup.RunningBackup;
 import io.raftlog.internal.cluster.catalog.LogTemplate;
 import io.raftlog.internal.format.entry.EntryHeader;
@@ -11,7 +12,6 @@ import io.raftlog.internal.replica.log.SparseIndex;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,8 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +28,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>The caller reads the newest point. Reading it first ensures that no cut precedes it.
- *   <li>Choose the cuts; see {@link RunningBackup}.
+ *   <li>Choose the cuts; see {@link RunningBackup}. The logs have now formed, so check the {@link
+ *       Ownership}.
  *   <li>Copy each log's entries after the previous cut, if the formation and the term at that cut
  *       match, and this member still has the next entry. Otherwise begin a new {@link Chain}.
  *   <li>Store a checkpoint where a chain begins, and once a day if the log has changed.
@@ -40,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p>Any member can continue a chain. Concurrent runs are harmless, because they write different
  * files with the same committed entries.
  */
-public final class FolderRun {
+final class FolderRun {
   static final long DAY_MILLIS = 24 * BackupFolder.HOUR_MILLIS;
 
   /** The most that one run can age the folder. An idle cluster writes a point every 24 hours. */
@@ -61,7 +60,12 @@ public final class FolderRun {
   private final long sequence;
   private final long millis;
   private final long ageMillis;
+  private final RunMarker marker;
+  private final Set<String> incompleteChains;
+
+  /** The chains whose repair was requested in the folder. */
   private final List<String> repairs;
+
   private final Map<String, Point.Log> previousLogs = new HashMap<>();
   private final List<Point.Log> logs = new ArrayList<>();
   private final List<BackupRun.Gap> gaps = new ArrayList<>();
@@ -69,15 +73,24 @@ public final class FolderRun {
   private long bytes;
 
   private FolderRun(
-      BackupFolder folder, RunningBackup.Member member, Optional<Point> newest, long millis)
+      Ownership ownership,
+      @Nullable Point newest,
+      Set<String> incompleteChains,
+      boolean takesOver,
+      RunMarker marker)
       throws IOException {
-    this.folder = folder;
-    this.member = member;
-    this.newest = newest;
-    this.previous = newest.filter(point -> isOwn(point, member)).orElse(null);
-    this.sequence = newest.map(point -> point.file().sequence()).orElse(0L) + 1;
-    this.millis = millis;
-    this.ageMillis = previous == null ? 0 : age(previous, millis);
+    this.folder = ownership.folder();
+    this.member = ownership.member();
+    this.newest = Optional.ofNullable(newest);
+    this.previous = this.newest.filter(ownership::isOwn).orElse(null);
+    if (newest != null && previous == null && !takesOver) {
+      throw ownership.foreign();
+    }
+    this.sequence = newest == null ? 1 : newest.file().sequence() + 1;
+    this.millis = member.nowMillis();
+    this.ageMillis = newest == null ? 0 : age(newest, millis);
+    this.marker = marker;
+    this.incompleteChains = incompleteChains;
     this.repairs = new ArrayList<>(folder.requestedRepairs());
     if (previous != null) {
       previous.logs().forEach(log -> previousLogs.put(log.name(), log));
@@ -92,59 +105,27 @@ public final class FolderRun {
   }
 
   /**
-   * Reads the newest point, and checks that the member may add to the folder. The folder itself is
-   * never created, because it is also missing when its volume is not mounted.
-   */
-  static Optional<Point> newest(BackupFolder folder, RunningBackup.Member member)
-      throws IOException {
-    if (!Files.isDirectory(folder.root())) {
-      throw new IOException(
-          "the backup folder %s does not exist or is not accessible; create it, or mount its volume"
-              .formatted(folder.root()));
-    }
-    Optional<Point> newest = folder.newest();
-    String owner = newest.map(Point::clusterId).orElse(member.clusterId());
-    if (!owner.equals(member.clusterId())) {
-      throw new IOException(
-          "the backup folder %s belongs to cluster \"%s\"; give cluster \"%s\" a folder of its own"
-              .formatted(folder.root(), owner, member.clusterId()));
-    }
-    return newest;
-  }
-
-  /**
-   * Whether the member's cluster wrote a point. A cluster that was restored, or started empty,
-   * shares no formation with an earlier cluster of the same name.
-   */
-  static boolean isOwn(Point point, RunningBackup.Member member) {
-    if (!point.catalog().isEmpty() && point.catalog().equals(member.catalogFormation())) {
-      return true;
-    }
-    Set<String> own =
-        member.running().stream()
-            .flatMap(source -> source.log().status().formationId().stream())
-            .map(String::valueOf)
-            .collect(Collectors.toSet());
-    return point.logs().isEmpty()
-        || point.logs().stream().anyMatch(log -> own.contains(log.formation()));
-  }
-
-  /**
    * Performs steps 2 to 5.
    *
-   * @param newest the result of {@link #newest}
-   * @param clock the time in milliseconds since 1970
+   * @param newest the result of {@link Ownership#newest}
+   * @param incompleteChains chains to repair, because the newest point lacks files of them
+   * @param takesOver whether the run may follow a point of another cluster
    */
   static Result add(
-      BackupFolder folder, RunningBackup.Member member, Optional<Point> newest, LongSupplier clock)
+      Ownership ownership,
+      @Nullable Point newest,
+      Set<String> incompleteChains,
+      boolean takesOver,
+      RunMarker marker)
       throws IOException {
-    long startMillis = clock.getAsLong();
+    RunningBackup.Member member = ownership.member();
+    long startMillis = member.nowMillis();
     try (RunningBackup backup = new RunningBackup(member)) {
       backup.cutAll();
-      FolderRun run = new FolderRun(folder, member, newest, clock.getAsLong());
+      FolderRun run = new FolderRun(ownership, newest, incompleteChains, takesOver, marker);
       backup.copyAll(cut -> run.logs.add(run.copy(cut)));
       Point point = run.finish(startMillis, backup.omissions());
-      hold(folder, point, member);
+      hold(run.folder, point, member);
       return new Result(
           point,
           new BackupRun(
@@ -156,17 +137,6 @@ public final class FolderRun {
               point.omissions(),
               run.gaps));
     }
-  }
-
-  /** See {@link io.raftlog.ClusterBackup#addTo}. */
-  public static BackupRun addTo(Path path, RunningBackup.Member member) throws IOException {
-    BackupFolder folder = new BackupFolder(path);
-    Optional<Point> newest = newest(folder, member);
-    Result result = add(folder, member, newest, member::nowMillis);
-    if (newest.isPresent() && newest.get().day() < result.point().day()) {
-      new Pruning(folder, result.point(), () -> false).merge();
-    }
-    return result.summary();
   }
 
   /** Keeps the entries after a point's cuts on this member, so that a trim leaves no gap. */
@@ -182,6 +152,7 @@ public final class FolderRun {
   }
 
   private Point.Log copy(LogCut cut) throws IOException {
+    marker.renew();
     Point.Log had = previousLogs.get(cut.name());
     had = had != null && had.formation().equals(cut.formation()) ? had : null;
     if (had != null && cut.options() == null && had.cutIndex() > cut.lastIndex()) {
@@ -201,16 +172,19 @@ public final class FolderRun {
           marks.base().endOffset() - 1);
     }
     had = had != null && continues(had, cut, marks) ? had : null;
+    if (had != null && first < had.firstIndex()) {
+      // A repair would lower the chain's first index, which pruning relies on never to decrease.
+      repairs.remove(had.chain());
+      had = incompleteChains.contains(had.chain()) ? null : had;
+    }
     Chain chain =
         folder.chain(
             had != null ? had.chain() : cut.name() + "_" + cut.formation() + "_" + sequence);
     if (had == null) {
       FolderFiles.createDirectory(chain.path());
     }
-    if (had != null && first < had.firstIndex()) {
-      repairs.remove(chain.name()); // Pruning relies on a first index that never decreases.
-    }
-    boolean repaired = had != null && repairs.contains(chain.name());
+    boolean repaired =
+        had != null && (repairs.contains(chain.name()) || incompleteChains.contains(chain.name()));
     if (had != null && repaired) {
       repair(chain, cut, first, had);
     }
@@ -277,6 +251,7 @@ public final class FolderRun {
     for (Chain.File part : chain.parts()) {
       if (part.last() >= first && part.first() <= had.cutIndex()) {
         try {
+          marker.renew();
           FolderFiles.verify(part.path());
           addParts(chain, cut, next, part.first() - 1);
           next = Math.max(next, part.last() + 1);
@@ -295,15 +270,20 @@ public final class FolderRun {
   }
 
   private void addParts(Chain chain, LogCut cut, long first, long last) throws IOException {
+    LogExport.Entries source =
+        index -> {
+          marker.renew();
+          return cut.entries().from(index);
+        };
     for (long from = first; from <= last; ) {
       // A part's name contains its last index, and it cannot be renamed, so measure it first.
       long next = from;
       for (long size = 0; next <= last && size < Chain.MAX_PART_BYTES; ) {
-        List<LogEntry> entries = cut.entries().from(next);
+        List<LogEntry> entries = source.from(next);
         size += entries.stream().mapToLong(LogEntry::length).sum();
         next = Math.min(next + entries.size(), last + 1);
       }
-      bytes += chain.addPart(from, next - 1, day(), cut.entries());
+      bytes += chain.addPart(from, next - 1, day(), source);
       from = next;
     }
   }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param previous the name of the point that this point follows, or empty. A corrupted point that
  *     is not the predecessor of any point was left by a killed run
  * @param startMillis when the run began. The point contains all that was acknowledged before
- * @param ageMillis the folder's own clock, by which it is pruned: the time since the cluster's
- *     first point, in which the step from one point to the next counts as at most 25 hours
+ * @param ageMillis the folder's own clock, by which it is pruned: the time since the folder's first
+ *     point, in which the step from one point to the next counts as at most 25 hours
  * @param logs the logs, sorted by name
  * @param omissions descriptions of the logs that the run left out
  */

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * and another member's pruning, and may be killed at any step.
  *
  * <ol>
- *   <li>Delete the points that are older than the period, except the newest of them.
+ *   <li>Delete the points that are older than the period, except the newest of them, and the {@link
+ *       ReplacedLogs} of their time.
  *   <li>Delete the parts and checkpoints that no remaining point needs, unless the log's longer
  *       period covers them. A retained record is always needed, so it is never copied again.
  *   <li>Merge the parts of each past day, and then delete them. That also removes the overlapping
@@ -26,26 +27,30 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>All ages come from {@link Point#ageMillis}, so neither a wrong clock nor a long stop empties
- * the folder. Files from before {@link Point#firstSequence} belong to another cluster, and stay.
+ * the folder. The files of the folder's earlier owners expire like all others.
  *
  * @param isStopped ends the work early
  */
 record Pruning(BackupFolder folder, Point newest, BooleanSupplier isStopped) {
   private static final Logger LOG = LoggerFactory.getLogger(Pruning.class);
 
-  /** Performs steps 1 and 2. */
-  void prune(BackupOptions options) throws IOException {
+  /** Performs steps 1 and 2, with the longest of the given and the announced periods. */
+  void prune(BackupOptions own) throws IOException {
+    Announcements announcements = new Announcements(folder, newest);
+    BackupOptions options = announcements.longest(own);
+    announcements.deleteExpired();
+    RunMarker.deleteAll(folder);
+    List<BackupFolder.Hour> hours = folder.hours();
+    FolderAges ages = new FolderAges(hours, newest);
     List<BackupFolder.Hour> expired = new ArrayList<>();
     Point oldest = null;
-    for (BackupFolder.Hour hour : folder.hours()) {
-      if (hour.sequence() >= newest.firstSequence()) {
-        Point last = hour.newestAt(Long.MAX_VALUE).orElse(null);
-        if (last != null && newest.ageMillis() - last.ageMillis() < options.keep().toMillis()) {
-          break;
-        }
-        expired.add(hour);
-        oldest = last == null ? oldest : last;
+    for (BackupFolder.Hour hour : hours) {
+      Point last = hour.newestAt(Long.MAX_VALUE).orElse(null);
+      if (last != null && newest.ageMillis() - ages.ageMillis(last) < options.keep().toMillis()) {
+        break;
       }
+      expired.add(hour);
+      oldest = last == null ? oldest : last;
     }
     if (oldest == null) {
       return;
@@ -54,21 +59,24 @@ record Pruning(BackupFolder folder, Point newest, BooleanSupplier isStopped) {
       hour.deleteBefore(oldest.file().sequence());
       deleteIfEmpty(hour.path());
     }
-    for (Chain chain : ownChains()) {
+    ReplacedLogs.deleteBefore(folder, oldest.file());
+    for (Chain chain : folder.chains()) {
       if (chain.sequence() < oldest.file().sequence() && !isStopped.getAsBoolean()) {
-        prune(chain, oldest, options.keepRecords().get(chain.logId()));
+        prune(chain, oldest, ages, options.keepRecords().get(chain.logId()));
       }
     }
   }
 
   /** A chain that the oldest point lacks has ended, since a chain's points are consecutive. */
-  private void prune(Chain chain, Point oldest, @Nullable Duration keepRecords) throws IOException {
+  private void prune(Chain chain, Point oldest, FolderAges ages, @Nullable Duration keepRecords)
+      throws IOException {
     Point.Log log = find(chain, oldest);
     if (log == null && find(chain, newest) != null) {
       return; // The oldest point comes from a concurrent run, which no later point follows.
     }
     for (Chain.File part : chain.parts()) {
-      boolean isKept = keepRecords != null && newest.day() - part.day() <= keepRecords.toDays() + 1;
+      boolean isKept =
+          keepRecords != null && newest.day() - ages.day(chain, part) <= keepRecords.toDays() + 1;
       if (!isKept && (log == null || part.last() < log.firstIndex())) {
         Files.deleteIfExists(part.path());
       }
@@ -94,15 +102,9 @@ record Pruning(BackupFolder folder, Point newest, BooleanSupplier isStopped) {
     }
   }
 
-  private List<Chain> ownChains() throws IOException {
-    return folder.chains().stream()
-        .filter(chain -> chain.sequence() >= newest.firstSequence())
-        .toList();
-  }
-
   /** Performs step 3. */
   void merge() throws IOException {
-    for (Chain chain : ownChains()) {
+    for (Chain chain : folder.chains()) {
       List<Chain.File> parts = chain.parts();
       if (parts.stream().map(Chain.File::day).distinct().count() < parts.size()) {
         // Leave out the incomplete parts of killed runs, which no repair can replace.
@@ -142,7 +144,7 @@ record Pruning(BackupFolder folder, Point newest, BooleanSupplier isStopped) {
         }
       } catch (FolderFiles.CorruptException e) {
         LOG.warn("log={} the next backup tries a repair: {}", chain.logId(), e.getMessage());
-        folder.requestRepair(chain);
+        Repairs.request(folder, chain);
       }
     }
     return count;

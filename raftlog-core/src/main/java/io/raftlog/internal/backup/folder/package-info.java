@@ -1,7 +1,8 @@
 /**
  * Keeps a backup folder, which receives each entry once. {@code BackupFolder} describes the format,
- * and reads it. {@code FolderRun} adds a restore point, and {@code BackupSchedule} does so
- * periodically. Only {@code node} and the public API may depend on this package.
+ * and reads it. {@code FolderRun} adds a restore point, {@code BackupSchedule} does so
+ * periodically, and {@code Ownership} decides which cluster may. Only {@code node} and the public
+ * API may depend on this package.
  */
 @NullMarked
 package io.raftlog.internal.backup.folder;

@@ -3,6 +3,7 @@ package io.raftlog.internal.backup.folder;
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.raftlog.BackupOptions;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,8 +36,28 @@ class BackupScheduleTest {
   }
 
   private BackupSchedule member(int rank) {
+    return member(rank, BackupOptions.DEFAULT);
+  }
+
+  private BackupSchedule member(int rank, BackupOptions options) {
     return new BackupSchedule(
-        new BackupSchedule.Settings(path, BackupOptions.DEFAULT), cluster.member("n" + rank), rank);
+        new BackupSchedule.Settings(path, options), cluster.member("n" + rank), rank);
+  }
+
+  private static String failure(BackupSchedule member) {
+    assertThat(member.status().isHealthy()).isFalse();
+    return member.status().failure().orElseThrow();
+  }
+
+  private List<Path> files() throws IOException {
+    try (Stream<Path> files = Files.walk(path)) {
+      return files.filter(Files::isRegularFile).sorted().toList();
+    }
+  }
+
+  private void empty() throws IOException {
+    Files.move(path, Files.createTempDirectory(path.getParent(), "old").resolve("shop"));
+    Files.createDirectory(path);
   }
 
   /** Runs the members' rounds as their threads would. */
@@ -87,10 +109,8 @@ class BackupScheduleTest {
     assertThat(members).allMatch(member -> member.status().isHealthy());
     assertThat(members[0].status().newestPoint().orElseThrow().toEpochMilli())
         .isEqualTo(FakeCluster.START_MILLIS + 600_000);
-    try (Stream<Path> files = Files.walk(path)) {
-      // A part, a checkpoint, a point and its confirmation.
-      assertThat(files.filter(Files::isRegularFile)).hasSize(4);
-    }
+    // A part, a checkpoint, a point, its confirmation, and each member's announcement.
+    assertThat(files()).hasSize(6);
   }
 
   @ParameterizedTest
@@ -173,6 +193,220 @@ class BackupScheduleTest {
     assertThat(points()).hasSize(6);
     assertThat(stranger.status().isHealthy()).isFalse();
     assertThat(stranger.status().failure().orElseThrow()).contains("another cluster");
+  }
+
+  @Test
+  void shouldLeaveTheFolderOfALostClusterAloneUntilItIsTakenOver() throws IOException {
+    run(31, member(0));
+    List<Path> before = files();
+    cluster.replace();
+    BackupSchedule[] members = {member(0), member(1)};
+
+    run(600, members);
+    members[0].prune();
+    assertThatIOException()
+        .isThrownBy(() -> members[0].addOnRequest(false))
+        .withMessageContaining("--take-over");
+    assertThat(failure(members[1])).contains("raftlog backup " + path + " --take-over");
+    assertThat(files()).isEqualTo(before);
+
+    members[1].addOnRequest(true);
+    run(31, members);
+    assertThat(members).allMatch(member -> member.status().isHealthy());
+    assertThat(points()).containsExactly("n0@0", "n0@30", "n1@631", "n1@661");
+  }
+
+  @Test
+  void shouldRejectATakeOverForTwoOfTheOwnersIntervals() throws IOException {
+    run(1, member(0, BackupOptions.DEFAULT.withInterval(ofSeconds(100))));
+    cluster.replace();
+    BackupSchedule hasty = member(0, BackupOptions.DEFAULT.withInterval(ofSeconds(1)));
+    cluster.pass(ofSeconds(198));
+
+    assertThatIOException()
+        .isThrownBy(() -> hasty.addOnRequest(true))
+        .withMessageContaining("wrote to it 199 s ago");
+    cluster.pass(ofSeconds(1));
+    hasty.addOnRequest(true);
+
+    assertThat(hasty.status().isHealthy()).isTrue();
+  }
+
+  @Test
+  void shouldTakeOverFromAnOwnerWhoseClockWasAhead() throws IOException {
+    cluster.skewMillis = ofDays(365).toMillis();
+    run(1, member(0));
+    cluster.skewMillis = 0;
+    cluster.replace();
+    BackupSchedule member = member(0);
+    run(60, member);
+
+    member.addOnRequest(true);
+
+    assertThat(member.status().isHealthy()).isTrue();
+  }
+
+  @Test
+  void shouldKeepTheFolderWhenTheOnlyLogIsRestored() throws IOException {
+    cluster.catalog = "";
+    run(1, member(0));
+    cluster.log("orders").formation = UUID.randomUUID().toString();
+    BackupSchedule restarted = member(0);
+
+    run(30, restarted);
+
+    assertThat(points()).containsExactly("n0@0", "n0@30");
+  }
+
+  @Test
+  void shouldNotBeginARememberedFolderAgainAfterARestart() throws IOException {
+    run(1, member(0));
+    empty();
+    BackupSchedule restarted = member(0);
+
+    run(300, restarted);
+    assertThat(failure(restarted)).contains("have disappeared");
+    assertThat(path).isEmptyDirectory();
+
+    restarted.addOnRequest(false);
+    assertThat(restarted.status().isHealthy()).isTrue();
+  }
+
+  @Test
+  void shouldLeaveAnEmptyFolderToTheFirstVoter() throws IOException {
+    BackupSchedule member = member(1);
+
+    run(300, member);
+    assertThat(failure(member)).contains("member n0 writes the first");
+    assertThat(path).isEmptyDirectory();
+
+    member.addOnRequest(false);
+    run(31, member);
+    assertThat(points()).containsExactly("n1@300", "n1@330");
+  }
+
+  /** Adds a log of 100 entries, and lets the other member look while each entry is read. */
+  private void copySlowly(BackupSchedule writer, Duration perEntry, Runnable meanwhile) {
+    cluster.log("large").last = 100;
+    cluster.pass(ofSeconds(30));
+    cluster.onRead =
+        () -> {
+          Runnable same = cluster.onRead;
+          cluster.onRead = () -> {};
+          cluster.pass(perEntry);
+          meanwhile.run();
+          cluster.onRead = same;
+        };
+    writer.round();
+  }
+
+  @Test
+  void shouldLetNoOtherMemberCopyTheSameEntriesDuringALongRun() throws IOException {
+    BackupSchedule[] members = {member(0), member(1)};
+    run(3, members);
+    List<Boolean> health = new ArrayList<>();
+
+    copySlowly(
+        members[0],
+        ofSeconds(5),
+        () -> {
+          members[1].round();
+          health.add(members[1].status().isHealthy());
+        });
+
+    assertThat(points()).containsExactly("n0@0", "n0@33");
+    assertThat(health).as("a marker is no restore point").startsWith(true).endsWith(false);
+    assertThat(path.resolve("running")).isEmptyDirectory();
+  }
+
+  @Test
+  void shouldStepInWhenAMarkerIsNoLongerRenewed() throws IOException {
+    BackupSchedule other = member(1);
+    run(40, member(0), other);
+    RunMarker killed = new RunMarker(new BackupFolder(path), cluster.member("n0"), ofSeconds(30));
+    run(20, other);
+    killed.renew();
+
+    run(70, other);
+
+    assertThat(points()).containsExactly("n0@0", "n0@30", "n1@128");
+  }
+
+  @Test
+  void shouldBeUnhealthyUntilMissingFilesAreCopiedAgain() throws IOException {
+    BackupSchedule writer = member(0);
+    run(31, writer);
+    BackupFolder folder = new BackupFolder(path);
+    Files.delete(folder.chains().get(0).parts().get(0).path());
+    BackupSchedule started = member(1);
+
+    run(29, writer, started);
+    assertThat(failure(started)).contains("lacks files of the logs [orders]");
+    run(32, writer, started);
+
+    assertThat(started.status().isHealthy()).isTrue();
+    FakeCluster.assertRestorable(folder, folder.newest().orElseThrow());
+  }
+
+  @Test
+  void shouldFindAMissingCheckpointOnTheNextDayAndRepairItWithoutARequest() throws IOException {
+    BackupSchedule member = member(0);
+    run(1, member);
+    BackupFolder folder = new BackupFolder(path);
+    Files.delete(folder.chains().get(0).checkpoints().get(0).path());
+    cluster.pass(ofDays(1));
+
+    run(1, member);
+    assertThat(failure(member)).contains("lacks files");
+    folder.endRepair(folder.requestedRepairs().get(0));
+    run(30, member);
+
+    assertThat(member.status().isHealthy()).isTrue();
+    FakeCluster.assertRestorable(folder, folder.newest().orElseThrow());
+  }
+
+  @Test
+  void shouldReportTheLongestAnnouncedPeriodsAndAnnounceOnceADay() throws IOException {
+    BackupOptions archive = BackupOptions.DEFAULT.withKeepRecords("orders", ofDays(400));
+    run(1, member(0, archive));
+    run(1, member(0, archive));
+    BackupSchedule other = member(1);
+
+    run(1, other);
+
+    assertThat(other.status().options().keepRecords()).isEqualTo(archive.keepRecords());
+    assertThat(files()).filteredOn(file -> file.getParent().endsWith("options")).hasSize(2);
+  }
+
+  @Test
+  void shouldKeepAnEmptyMemberFromBootstrappingUntilTheFolderIsEmptied() throws IOException {
+    run(1, member(0));
+    cluster.replace();
+    cluster.hasData = false;
+    BackupSchedule member = member(0);
+
+    run(20, member);
+    assertThat(member.bootstrapObstacle().orElseThrow()).contains("raftlog restore " + path);
+    assertThat(failure(member)).contains("raftlog restore");
+    empty();
+    Files.delete(path);
+    run(40, member);
+    assertThat(member.bootstrapObstacle()).as("an unmounted folder keeps its points").isPresent();
+    Files.createDirectory(path);
+    run(3, member);
+
+    assertThat(member.bootstrapObstacle()).isEmpty();
+  }
+
+  @Test
+  void shouldDelayABootstrapForTenSecondsAtMostIfTheFolderHangs() {
+    BackupSchedule member = member(0);
+
+    cluster.pass(ofSeconds(9));
+    assertThat(member.bootstrapObstacle()).isPresent();
+    cluster.pass(ofSeconds(1));
+
+    assertThat(member.bootstrapObstacle()).isEmpty();
   }
 
   @Test

@@ -3,6 +3,8 @@ package io.raftlog.internal.backup.folder;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlog.NodeId;
+import io.raftlog.internal.backup.FolderMemory;
 import io.raftlog.internal.backup.LogCut;
 import io.raftlog.internal.backup.RunningBackup;
 import io.raftlog.internal.format.entry.EntryDraft;
@@ -15,11 +17,14 @@ import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.Mark;
 import io.raftlog.internal.replica.log.SparseIndex;
 import io.raftlog.internal.replica.log.TimeSteps;
+import io.raftlog.memory.MemoryStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -39,6 +44,12 @@ final class FakeCluster {
   String name = "shop";
   String catalog = UUID.randomUUID().toString();
   long nanos;
+  boolean hasData = true;
+
+  /** Runs whenever a backup reads an entry. */
+  Runnable onRead = () -> {};
+
+  private final Map<String, FolderMemory> memories = new TreeMap<>();
 
   /** How far the wall clock is ahead. */
   long skewMillis;
@@ -75,6 +86,28 @@ final class FakeCluster {
     }
   }
 
+  /** Replaces the cluster by another of the same name, on empty disks. */
+  void replace() {
+    catalog = UUID.randomUUID().toString();
+    logs.values().forEach(log -> log.formation = UUID.randomUUID().toString());
+    memories.clear();
+  }
+
+  static MemoryStorage openStorage() {
+    MemoryStorage storage = new MemoryStorage();
+    storage.open("shop", new NodeId("n1"));
+    return storage;
+  }
+
+  /** Adds a point after {@code newest}, without the checks and the merge of a run on request. */
+  static FolderRun.Result add(
+      BackupFolder folder, RunningBackup.Member member, Optional<Point> newest) throws IOException {
+    try (RunMarker marker = new RunMarker(folder, member, Duration.ofSeconds(30))) {
+      return FolderRun.add(
+          new Ownership(folder, member), newest.orElse(null), Set.of(), false, marker);
+    }
+  }
+
   RunningBackup.Member member(String id) {
     return new RunningBackup.Member() {
       @Override
@@ -90,6 +123,21 @@ final class FakeCluster {
       @Override
       public boolean isReady() {
         return true;
+      }
+
+      @Override
+      public boolean hasData() {
+        return hasData;
+      }
+
+      @Override
+      public String firstVoter() {
+        return "n0";
+      }
+
+      @Override
+      public FolderMemory folders() {
+        return memories.computeIfAbsent(id, same -> new FolderMemory(openStorage()));
       }
 
       @Override
@@ -127,7 +175,7 @@ final class FakeCluster {
     };
   }
 
-  private static LogCut cut(String id, Log log) {
+  private LogCut cut(String id, Log log) {
     SparseIndex marks = new SparseIndex();
     if (log.base > 0) {
       marks.trimTo(new Mark(log.base, log.base, 0, 0), log.term);
@@ -147,6 +195,7 @@ final class FakeCluster {
         log.last,
         checkpoint,
         index -> {
+          onRead.run();
           assertThat(index).isBetween(log.base + 1, log.last);
           return List.of(entry(index, log.term));
         },

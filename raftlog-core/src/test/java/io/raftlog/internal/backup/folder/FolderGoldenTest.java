@@ -3,6 +3,7 @@ package io.raftlog.internal.backup.folder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlog.BackupOptions;
 import io.raftlog.LogOptions;
 import io.raftlog.internal.cluster.catalog.LogTemplate;
 import io.raftlog.internal.format.entry.GoldenBytes;
@@ -10,7 +11,9 @@ import io.raftlog.internal.replica.log.Checkpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,6 +94,38 @@ class FolderGoldenTest {
     try (Chain.Reader reader = chain.reader()) {
       assertThat(reader.read(2).record(1).text()).isEqualTo("record 2");
     }
+  }
+
+  @Test
+  void shouldWriteAndReadTheGoldenAnnouncement() throws IOException {
+    BackupFolder folder = new BackupFolder(root);
+    Point point = point(folder.newPoint(null, 7, 1_800_000_000_900L, "n-1"));
+    BackupOptions options =
+        BackupOptions.DEFAULT
+            .withInterval(Duration.ofSeconds(5))
+            .withKeep(Duration.ofDays(40))
+            .withKeepRecords("audit", Duration.ofDays(400));
+
+    new Announcements(folder, point).announce("n-1", options);
+
+    try (Stream<Path> files = Files.list(root.resolve("options"))) {
+      Path file = files.findAny().orElseThrow();
+      assertThat(file.getFileName().toString()).matches("4-[0-9a-f]{16}-n-1");
+      assertGolden("options", file);
+      Files.delete(file);
+    }
+    put("options/4-00000000000000ff-n-1", GoldenBytes.read("backup/folder-options"));
+    Announcements read = new Announcements(folder, point);
+    assertThat(read.interval("n-1")).contains(options.interval());
+    assertThat(read.longest(BackupOptions.DEFAULT).keep()).isEqualTo(options.keep());
+    assertThat(read.longest(BackupOptions.DEFAULT).keepRecords()).isEqualTo(options.keepRecords());
+  }
+
+  @Test
+  void shouldFindTheGoldenMarker() throws IOException {
+    put("running/1800000000900-n-1", new byte[0]);
+
+    assertThat(RunMarker.newestMillis(new BackupFolder(root), "n2")).isEqualTo(1_800_000_000_900L);
   }
 
   @Test

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlog.BackupOptions;
 import io.raftlog.BackupRun;
 import io.raftlog.internal.backup.RunningBackup;
+import io.raftlog.spi.NodeStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,8 +42,7 @@ class FolderUpkeepTest {
   }
 
   private BackupRun run() throws IOException {
-    return FolderRun.add(folder, member, FolderRun.newest(folder, member), member::nowMillis)
-        .summary();
+    return FakeCluster.add(folder, member, new Ownership(folder, member).newest()).summary();
   }
 
   private Point newest() throws IOException {
@@ -161,18 +161,134 @@ class FolderUpkeepTest {
     assertThat(newest().file().millis()).isEqualTo(member.nowMillis());
   }
 
+  private void replaceTheCluster() throws IOException {
+    cluster.replace();
+    cluster.pass(ofHours(1));
+    new FolderWriter(folder.root(), member).addOnRequest(true);
+  }
+
   @Test
-  void shouldNeverPruneWhatAnEarlierClusterOfTheSameNameWrote() throws IOException {
+  void shouldExpireTheFilesOfAnEarlierOwnerAfterTheSamePeriod() throws IOException {
     run();
-    step(ofSeconds(30));
-    cluster.catalog = UUID.randomUUID().toString();
-    ledger.formation = UUID.randomUUID().toString();
+    runDays(4);
+    Point lastOfEarlier = newest();
+    replaceTheCluster();
+
+    runDays(2);
+    assertThat(restorablePoints()).contains(lastOfEarlier);
+    runDays(1);
+
+    assertThat(restorablePoints()).allMatch(point -> point.catalog().equals(cluster.catalog));
+    assertThat(folder.chains()).extracting(Chain::formation).containsExactly(ledger.formation);
+  }
+
+  @Test
+  void shouldExpireAnEarlierOwnersFilesOnTimeIfAnEarlierReleaseRestartedTheAge()
+      throws IOException {
+    run();
+    runDays(20);
+    Point lastOfEarlier = newest();
+    replaceTheCluster();
+    Point first = newest();
+    Files.delete(first.file().path());
+    new Point(
+            first.file(),
+            first.clusterId(),
+            first.catalog(),
+            first.firstSequence(),
+            first.previous(),
+            first.startMillis(),
+            0,
+            first.logs(),
+            first.omissions())
+        .write();
+
+    runDays(2);
+    assertThat(restorablePoints())
+        .contains(lastOfEarlier)
+        .filteredOn(point -> point.firstSequence() == 1)
+        .hasSize(4);
+    runDays(2);
+
+    assertThat(restorablePoints())
+        .hasSize(10)
+        .allMatch(point -> point.catalog().equals(cluster.catalog));
+    assertThat(folder.chains()).hasSize(1);
+  }
+
+  @Test
+  void shouldApplyTheLongestPeriodsOfTheLastSevenDays() throws IOException {
+    cluster.log("audit");
+    run();
+    cluster.logs.remove("audit");
+    new Announcements(folder, newest()).announce("n2", THREE_DAYS.withKeep(ofDays(5)));
+    new Announcements(folder, newest())
+        .announce("n3", THREE_DAYS.withKeepRecords("audit", ofDays(3650)));
+
+    runDays(7);
+    assertThat(restorablePoints()).hasSize(5 * 3 + 1);
+    assertThat(folder.chains()).extracting(Chain::logId).contains("audit");
+    runDays(1);
+
+    assertThat(restorablePoints()).hasSize(3 * 3 + 1);
+    assertThat(folder.chains()).extracting(Chain::logId).containsExactly("ledger");
+    assertThat(folder.root().resolve("options")).isEmptyDirectory();
+  }
+
+  private Path saveReplacedLog(NodeStorage storage, String formation, String name)
+      throws IOException {
+    return new ReplacedLogs(folder, null).save(storage, formation, name, (file, out) -> null);
+  }
+
+  @Test
+  void shouldExpireAReplacedLogWithThePointsOfItsTime() throws IOException {
+    run();
+    // The restore ran on a host whose clock was wrong.
+    Path saved = saveReplacedLog(FakeCluster.openStorage(), ledger.formation, "ledger-n1-5.backup");
+    Path ofEarlierRelease =
+        Files.createFile(
+            saved.resolveSibling("ledger-n2-%s.backup".formatted(member.nowMillis() + 1)));
+    Path foreign = Files.createFile(saved.resolveSibling("notes.txt"));
+
+    runDays(3);
+    assertThat(List.of(saved, ofEarlierRelease)).allMatch(Files::exists);
+    runDays(1);
+
+    assertThat(List.of(saved, ofEarlierRelease)).noneMatch(Files::exists);
+    assertThat(foreign).exists();
+  }
+
+  @Test
+  void shouldSaveAReplacedLogOnlyInTheFolderOfItsOwnCluster(@TempDir Path elsewhere)
+      throws IOException {
+    run();
+    String name = elsewhere.resolve("ledger-n1-5.backup").toString();
+
+    assertThat(saveReplacedLog(FakeCluster.openStorage(), "another formation", name))
+        .hasParentRaw(elsewhere)
+        .exists();
+    assertThat(folder.replaced()).doesNotExist();
+  }
+
+  @Test
+  void shouldIgnoreTheFilesOfMacOsAndWindows() throws IOException {
+    cluster.log("queue");
+    run();
+    runDays(1);
+    try (Stream<Path> all = Files.walk(folder.root())) {
+      for (Path path : all.skip(1).toList()) {
+        String name = path.getFileName().toString();
+        for (String sibling : List.of("._" + name, name + ":Zone.Identifier", "Thumbs.db")) {
+          Files.write(path.resolveSibling(sibling), new byte[100]);
+        }
+      }
+    }
+    assertThat(restorablePoints()).hasSize(4);
 
     runDays(5);
 
-    assertThat(restorablePoints())
-        .extracting(point -> point.file().sequence())
-        .startsWith(1L, 2L, 8L);
+    assertThat(restorablePoints()).hasSize(10);
+    assertThat(chain("queue").parts()).hasSize(4);
   }
 
   @Test
@@ -219,7 +335,7 @@ class FolderUpkeepTest {
     Optional<Point> seenByBoth = folder.newest();
     step(ofSeconds(30));
     ledger.last++;
-    FolderRun.add(folder, cluster.member("n0"), seenByBoth, member::nowMillis);
+    FakeCluster.add(folder, cluster.member("n0"), seenByBoth);
 
     runDays(1);
 
@@ -247,6 +363,30 @@ class FolderUpkeepTest {
   }
 
   @Test
+  void shouldCopyMissingFilesAgainInARunOnRequest() throws IOException {
+    run();
+    step(ofSeconds(30));
+    Files.delete(chain("ledger").parts().get(0).path());
+
+    new FolderWriter(folder.root(), member).addOnRequest(false);
+
+    assertRestorable(folder, newest());
+  }
+
+  @Test
+  void shouldBeginAChainIfTheWriterHasOlderEntriesThanAnIncompleteChain() throws IOException {
+    ledger.base = 3;
+    ledger.last = 5;
+    run();
+    Files.delete(chain("ledger").checkpoints().get(0).path());
+    ledger.base = 1;
+
+    new FolderWriter(folder.root(), member).addOnRequest(false);
+
+    assertRestorable(folder, newest());
+  }
+
+  @Test
   void shouldRepairAPartThatAMergeFindsCorrupted() throws IOException {
     run();
     step(ofSeconds(30));
@@ -263,7 +403,7 @@ class FolderUpkeepTest {
     step(ofSeconds(30));
     cluster.pass(ofDays(1));
 
-    FolderRun.addTo(folder.root(), member);
+    new FolderWriter(folder.root(), member).addOnRequest(false);
 
     assertThat(chain("ledger").parts()).hasSize(1);
     assertThat(restorablePoints()).hasSize(3);
