@@ -61,7 +61,7 @@ record LogRestore(String log, NewMember member, Terminal terminal) {
       terminal.text("The replaced log is saved as %s.".formatted(saved));
     } else if (effect.droppedRecords() > 0) {
       terminal.text(
-          "The backup folder has the dropped records; `raftlog read --backup` prints them.");
+          "The backup folder has the dropped records; `raftlog read --backup` prints them, with --at and the LAST-POINT that `raftlog verify` shows for the replaced log.");
     }
     terminal.text("Do the same for every member, and compare the checksums. Then start them all.");
     terminal.text(
