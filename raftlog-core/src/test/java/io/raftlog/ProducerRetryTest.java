@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Tests a producer whose appends time out, and whose retries then meet backpressure. */
+/** Tests a producer whose appends time out, and stay charged while it retries them. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class ProducerRetryTest {
@@ -54,22 +54,37 @@ class ProducerRetryTest {
     executor.execute(task);
   }
 
-  /**
-   * Returns a producer with twice as many pending appends as the in-flight limit. As appends time
-   * out, new appends take the capacity that their retries need.
-   */
+  /** Returns a producer whose appends use the log's whole capacity, and cannot be stored. */
   private Producer overloadedProducer(String home) {
     Producer producer = repeated(() -> cluster.log(home).producer("p"));
     cluster.others(home).forEach(id -> cluster.stored(id).hang());
-    long end = System.nanoTime() + SOON.toNanos();
-    while (appends.size() < 2 * MAX_APPENDS && System.nanoTime() - end < 0) {
-      CompletableFuture<AppendResult> append = producer.append(bytes("x"));
-      if (!append.isCompletedExceptionally()) {
-        appends.add(append);
-      }
+    for (int i = 0; i < MAX_APPENDS; i++) {
+      appends.add(producer.append(bytes("x")));
     }
-    assertThat(appends).hasSize(2 * MAX_APPENDS).noneMatch(CompletableFuture::isDone);
+    assertThat(appends).noneMatch(CompletableFuture::isDone);
     return producer;
+  }
+
+  /** Regression: each timeout freed capacity for new appends, until the heap was full. */
+  @Test
+  void shouldFreeNoCapacityWhenAnAttemptTimesOut() {
+    cluster.startAll();
+    String home = cluster.awaitLeader();
+    Producer other = repeated(() -> cluster.log(home).producer("other"));
+    Producer producer = overloadedProducer(home);
+
+    await()
+        .pollInterval(Duration.ofMillis(5))
+        .during(TIGHT.appendTimeout().multipliedBy(3))
+        .atMost(SOON)
+        .until(
+            () ->
+                producer.append(bytes("x")).isCompletedExceptionally()
+                    && other.append(bytes("x")).isCompletedExceptionally());
+
+    cluster.others(home).forEach(id -> cluster.stored(id).resume());
+    assertThat(appends).map(append -> get(append).offset()).last().isEqualTo(MAX_APPENDS - 1L);
+    assertThat(get(other.append(bytes("x"))).offset()).isEqualTo(MAX_APPENDS);
   }
 
   /** Regression: each rejection scheduled an additional retry, so the retries multiplied. */
@@ -90,7 +105,7 @@ class ProducerRetryTest {
         .until(() -> appends.stream().noneMatch(CompletableFuture::isDone));
     double count = tasks.get() - before;
     double seconds = (System.nanoTime() - begin) / 1e9;
-    // then: the only tasks are 20 retries per second, and 100 timeouts every 400 ms
+    // then: the only tasks are 100 timeouts every 400 ms
     assertThat(count / seconds).isLessThan(500);
     cluster.others(home).forEach(id -> cluster.stored(id).resume());
     appends.forEach(TestCluster::get);

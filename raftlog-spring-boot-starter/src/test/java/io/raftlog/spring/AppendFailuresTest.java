@@ -9,7 +9,6 @@ import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import io.raftlog.spring.internal.RecurringWarnings;
 import io.raftlog.spring.internal.template.AppendFailures;
-import io.raftlog.spring.internal.template.LazyProducer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,9 +127,10 @@ class AppendFailuresTest {
       RaftLogTemplate template = context.getBean(RaftLogTemplate.class);
       NonBlockingThread.lend();
       try {
-        assertThat(template.send("test", "fits")).isNotDone();
-        assertThatThrownBy(
-                () -> template.send("test", new byte[(int) LazyProducer.MAX_QUEUED_BYTES]))
+        for (int i = 0; i < RaftLogTemplateTest.MAX_PENDING_APPENDS; i++) {
+          assertThat(template.send("test", "fits")).isNotDone();
+        }
+        assertThatThrownBy(() -> template.send("test", "does not fit"))
             .isInstanceOf(IllegalStateException.class);
       } finally {
         NonBlockingThread.takeBack();

@@ -17,7 +17,6 @@ import io.raftlog.junit.TestCluster;
 import io.raftlog.memory.MemoryNetwork;
 import io.raftlog.memory.MemoryStorage;
 import io.raftlog.spring.internal.payloads.JsonConverters;
-import io.raftlog.spring.internal.template.LazyProducer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -194,7 +193,7 @@ class ListenerAppendsTest {
 
   @Test
   void shouldWaitForCapacityInAnAppendWithoutATimeout() {
-    int results = LazyProducer.MAX_QUEUED_APPENDS + 1;
+    int results = RaftLogTemplateTest.MAX_PENDING_APPENDS + 1;
     RaftLogClient client = cluster.addClient();
     AtomicReference<Thread> listener = new AtomicReference<>();
     AtomicInteger accepted = new AtomicInteger();

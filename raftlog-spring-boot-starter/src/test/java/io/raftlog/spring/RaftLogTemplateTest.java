@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.AppendResult;
-import io.raftlog.BackpressureException;
 import io.raftlog.LogOptions;
 import io.raftlog.LogRecord;
 import io.raftlog.NoLeaderException;
@@ -20,7 +19,6 @@ import io.raftlog.junit.TestCluster;
 import io.raftlog.spring.internal.observation.Observations;
 import io.raftlog.spring.internal.payloads.JsonConverters;
 import io.raftlog.spring.internal.payloads.TypeCollisions;
-import io.raftlog.spring.internal.template.LazyProducer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -36,6 +34,9 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 
 @Tag("long")
 class RaftLogTemplateTest {
+  /** The documented limit for each log. */
+  static final int MAX_PENDING_APPENDS = 16_384;
+
   private static RaftLogTemplate template(RaftLogNode node) {
     return new RaftLogTemplate(node, "shop", new JsonConverters.Missing(), Duration.ofMillis(10));
   }
@@ -205,15 +206,13 @@ class RaftLogTemplateTest {
     RaftLogTemplate template = template(cluster.node("n1"));
     var first = template.append("test", "a");
 
-    var tooLarge = template.append("test", new byte[(int) LazyProducer.MAX_QUEUED_BYTES]);
     long refused =
-        IntStream.range(0, LazyProducer.MAX_QUEUED_APPENDS)
+        IntStream.range(0, MAX_PENDING_APPENDS)
             .filter(i -> template.append("test", "").isDone())
             .count();
     assertThatThrownBy(template::close).isInstanceOf(AppendOutcomeUnknownException.class);
 
     assertThat(refused).isEqualTo(1);
-    assertThatThrownBy(tooLarge::join).hasCauseInstanceOf(BackpressureException.class);
     assertThatThrownBy(() -> cluster.await(first)).isInstanceOf(NodeClosedException.class);
   }
 
@@ -245,7 +244,7 @@ class RaftLogTemplateTest {
     cluster.kill(cluster.node("n2"));
     RaftLogTemplate template = template(cluster.node("n1"));
     FutureTask<AppendResult> export =
-        sendAll(cluster, template, Collections.nCopies(LazyProducer.MAX_QUEUED_APPENDS + 1, "row"));
+        sendAll(cluster, template, Collections.nCopies(MAX_PENDING_APPENDS + 1, "row"));
 
     assertThatThrownBy(template::close).isInstanceOf(AppendOutcomeUnknownException.class);
 

@@ -91,7 +91,7 @@ record DecisionLoop<S>(
         if (deadline.remainingNanos() <= 0) {
           return Optional.empty();
         }
-        append = log.writes().start(WriteOrder.NONE, () -> log.append(checked));
+        append = log.writes().start(WriteOrder.NONE, write -> log.append(checked, write));
       }
     } catch (InterruptedException e) {
       throw e;

@@ -49,8 +49,4 @@ public final class RequestBatch {
   public long bytes() {
     return requests.stream().mapToLong(ConditionalAppend::bytes).sum();
   }
-
-  long heldBytes() {
-    return requests.stream().mapToLong(ConditionalAppend::heldBytes).sum();
-  }
 }

@@ -1,7 +1,6 @@
 package io.raftlog.internal.events;
 
 import io.raftlog.AppendOutcomeUnknownException;
-import io.raftlog.BackpressureException;
 import io.raftlog.NoLeaderException;
 import io.raftlog.SequenceReusedException;
 import io.raftlog.internal.format.entry.EntryLayout;
@@ -10,11 +9,14 @@ import io.raftlog.internal.handles.NodeLog;
 import io.raftlog.internal.shared.BargingLock;
 import io.raftlog.internal.shared.writes.StoredFuture;
 import io.raftlog.internal.shared.writes.Write;
+import io.raftlog.internal.support.AppendGate;
+import io.raftlog.internal.support.CallQueue;
 import io.raftlog.internal.support.Futures;
 import io.raftlog.internal.support.TaskTimer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -51,53 +53,65 @@ public final class RequestQueue {
   /** A batch becomes one entry, which a read by key must decompress for each of its records. */
   private static final long MAX_BATCH_BYTES = 64 << 10;
 
+  private static final Part UNSENT = new Part(OptionalLong.empty());
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /**
-   * A request without an outcome.
-   *
-   * @param caller completes when the caller stops waiting, which withdraws the request
-   */
-  private record Pending(
-      ConditionalAppend request,
-      Write<?> write,
-      CompletableFuture<?> caller,
-      StoredFuture<Long> offset) {}
-
-  private static final class Batch {
-    final List<Pending> requests;
+  /** Requests that are sent again together, after their batch was split. */
+  private static final class Part {
+    /** See {@link RequestBatch#sinceOffset}. */
     final OptionalLong sinceOffset;
-    final long createdNanos;
 
-    /** The bytes of the requests that were added one by one. */
-    long bytes;
-
-    boolean isOpen;
-
-    Batch(List<Pending> requests, OptionalLong sinceOffset, long createdNanos) {
-      this.requests = requests;
+    Part(OptionalLong sinceOffset) {
       this.sinceOffset = sinceOffset;
-      this.createdNanos = createdNanos;
-    }
-
-    Batch with(List<Pending> part, OptionalLong since) {
-      return new Batch(part, since, createdNanos);
     }
   }
 
-  private static final class Lane {
+  /** A request without an outcome. */
+  private final class Pending extends CallQueue.Call {
+    final ConditionalAppend request;
+    final Write<?> write;
+
+    /** Completes when the caller stops waiting, which withdraws the request. */
+    final CompletableFuture<?> caller;
+
+    final StoredFuture<Long> offset = new StoredFuture<>();
+    Part part = UNSENT;
+
+    Pending(ConditionalAppend request, Write<?> write, CompletableFuture<?> caller) {
+      super(nextNumber++);
+      this.request = request;
+      this.write = write;
+      this.caller = caller;
+    }
+
+    @Override
+    protected @Nullable RuntimeException obstacle() {
+      RuntimeException obstacle = write.obstacle();
+      return obstacle != null || !caller.isDone()
+          ? obstacle
+          : new NoLeaderException(
+              "log %s: the request was withdrawn while it waited to be sent"
+                  .formatted(log.logId()));
+    }
+  }
+
+  /**
+   * What takes one of a lane's calls: requests to send, or requests to fail.
+   *
+   * @param usedNanos the part of the timeout that the newest request has used
+   */
+  private record Batch(List<Pending> requests, Map<Pending, Throwable> dropped, long usedNanos) {}
+
+  private final class Lane {
     /** The handler's delivery, or null for the shared lane. */
     final @Nullable Object sequence;
 
-    final ArrayDeque<Batch> waiting = new ArrayDeque<>(0);
+    final CallQueue<Pending> waiting = new CallQueue<>(gate, () -> sendWaiting(this));
     final int maxCalls;
+    long waitingBytes;
     int calls;
     boolean hasTimer;
-
-    /** Whether the log has lacked capacity for the first batch since the last tick. */
-    boolean isThrottled;
-
     boolean isLingering;
 
     Lane(@Nullable Object sequence, int maxCalls) {
@@ -108,20 +122,28 @@ public final class RequestQueue {
     boolean hasFreeCall() {
       return calls < maxCalls;
     }
+
+    void add(Pending pending) {
+      waiting.add(pending);
+      waitingBytes += pending.request.bytes();
+    }
+
+    boolean hasFullBatch() {
+      return waitingBytes > maxBatchBytes() || waiting.size() >= RequestBatch.MAX_REQUESTS;
+    }
   }
 
   private final EventBackend backend;
-  private final NodeLog api;
+  private final AppendGate gate;
   private final LogBackend log;
   private final TaskTimer timer;
   private final int maxCalls;
   private final ReentrantLock lock = new BargingLock();
 
-  /** The lanes with requests. The lock guards them, their waiting batches, and the next fields. */
+  /** The lanes with requests. The lock guards them, their queues, and the next fields. */
   private final Map<@Nullable Object, Lane> lanes = new HashMap<>();
 
-  private int count;
-  private long heldBytes;
+  private long nextNumber;
 
   /** Whether a handler's next request is likely to follow its first one immediately. */
   private boolean expectsBursts;
@@ -129,111 +151,120 @@ public final class RequestQueue {
   public RequestQueue(EventBackend backend, NodeLog api, TaskTimer timer, int maxCalls) {
     this.maxCalls = maxCalls;
     this.backend = backend;
-    this.api = api;
+    this.gate = api.gate();
     this.log = api.backend();
     this.timer = timer;
   }
 
-  /** Returns a request's offset. The future has already failed if the request is rejected. */
+  /** Returns a request's offset. The future has already failed if the log rejects the request. */
   CompletableFuture<Long> add(
       ConditionalAppend request, Write<?> write, CompletableFuture<?> caller) {
-    Pending pending = new Pending(request, write, caller, new StoredFuture<>());
+    Pending pending;
     Lane lane;
-    boolean isFirst;
+    Batch batch;
+    boolean isIdle;
     lock.lock();
     try {
+      pending = new Pending(request, write, caller);
       lane =
           lanes.computeIfAbsent(
               write.sequence(), name -> new Lane(name, name == null ? maxCalls : 1));
-      boolean isIdle = lane.waiting.isEmpty() && lane.hasFreeCall();
-      boolean hasCapacity =
-          count < log.maxInFlightAppends()
-              && heldBytes + request.heldBytes() <= log.maxWaitingBytes();
+      isIdle = lane.waiting.isEmpty() && lane.hasFreeCall();
       if (lane.sequence != null) {
-        lane.isLingering |= isIdle && expectsBursts && hasCapacity;
+        lane.isLingering |= isIdle && expectsBursts;
         expectsBursts |= !isIdle;
       }
-      isFirst = isIdle && !lane.isLingering;
-      if (isFirst) {
-        lane.calls++;
-      } else if (hasCapacity) {
-        enqueue(lane, pending);
-      } else {
-        return CompletableFuture.failedFuture(
-            new BackpressureException(
-                "log %s: %s requests of %s bytes have no outcome yet on this instance; nothing was appended, retry when some have completed"
-                    .formatted(log.logId(), count, heldBytes)));
-      }
-      count++;
-      heldBytes += request.heldBytes();
+      lane.add(pending);
+      batch = tryTake(lane);
     } finally {
       lock.unlock();
     }
-    if (!isFirst) {
-      sendWaiting(lane);
-      return pending.offset;
+    if (batch != null) {
+      dispatch(lane, batch, isIdle);
     }
-    // An earlier request may have failed since the write began, while it waited for capacity.
-    RuntimeException obstacle = write.obstacle();
-    if (obstacle == null) {
-      send(lane, new Batch(List.of(pending), OptionalLong.empty(), 0), true);
-    } else {
-      rejectInAdd(lane, pending, obstacle);
+    if (batch != null && !isIdle) {
+      sendWaiting(lane);
     }
     return pending.offset;
   }
 
-  /** Does not wait for the write to settle, because its caller may try it again. */
-  private void rejectInAdd(Lane lane, Pending pending, Throwable cause) {
-    end(lane, List.of(pending), List.of());
-    pending.offset.completeExceptionally(cause);
-  }
-
-  private void enqueue(Lane lane, Pending pending) {
-    long maxBytes =
-        Math.min(MAX_BATCH_BYTES, log.sizes().maxBatchBytes() - EntryLayout.HEADER_BYTES);
-    Batch last = lane.waiting.peekLast();
-    if (last != null && last.bytes + pending.request.bytes() > maxBytes) {
-      last.isOpen = false;
-    }
-    if (last == null || !last.isOpen) {
-      last = new Batch(new ArrayList<>(), OptionalLong.empty(), timer.nowNanos());
-      lane.waiting.add(last);
-    }
-    last.requests.add(pending);
-    last.bytes += pending.request.bytes();
-    last.isOpen = last.requests.size() < RequestBatch.MAX_REQUESTS;
-  }
-
   private void sendWaiting(Lane lane) {
-    for (Batch batch = tryTake(lane); batch != null; batch = tryTake(lane)) {
-      if (!tryDropObsolete(lane, batch)) {
-        send(lane, batch, false);
+    while (true) {
+      Batch batch;
+      lock.lock();
+      try {
+        batch = tryTake(lane);
+      } finally {
+        lock.unlock();
       }
+      if (batch == null) {
+        return;
+      }
+      dispatch(lane, batch, false);
     }
   }
 
-  /** Removes the batch that may be sent now, and counts it as a call until {@link #end}. */
+  /** Removes the batch that is due, which counts as a call until {@link #end}. Needs the lock. */
   private @Nullable Batch tryTake(Lane lane) {
-    lock.lock();
-    try {
-      Batch first = lane.waiting.peek();
-      if (first == null) {
-        return null;
-      }
-      boolean isDue = lane.hasFreeCall() || (lane.sequence == null && !first.isOpen);
-      lane.isLingering &= first.isOpen;
-      if (isDue && !lane.isThrottled && !lane.isLingering) {
-        lane.calls++;
-        return lane.waiting.remove();
-      }
-      if (!lane.hasTimer && (lane.sequence == null || lane.isThrottled || lane.isLingering)) {
-        timer.executeWithRetry(() -> tick(lane), lane.isLingering ? LINGER_NANOS : TICK_NANOS);
-        lane.hasTimer = true;
-      }
+    lane.isLingering &= !lane.hasFullBatch();
+    if (lane.waiting.isEmpty()
+        || lane.isLingering
+        || (lane.sequence != null && !lane.hasFreeCall())) {
+      maybeStartTimer(lane);
       return null;
-    } finally {
-      lock.unlock();
+    }
+    Map<Pending, Throwable> dropped = new LinkedHashMap<>();
+    List<Pending> requests = new ArrayList<>();
+    Pending first = lane.waiting.first(dropped::put);
+    if (first != null && isDue(lane, first)) {
+      long freeBytes = maxBatchBytes();
+      for (Pending next = first;
+          next != null && (requests.isEmpty() || fits(next, requests, freeBytes));
+          next = lane.waiting.first(dropped::put)) {
+        lane.waiting.remove(next);
+        requests.add(next);
+        freeBytes -= next.request.bytes();
+      }
+    } else if (first != null) {
+      maybeStartTimer(lane);
+    }
+    if (!dropped.isEmpty()) {
+      // The failures may be obstacles for the other requests, which therefore wait again.
+      requests.forEach(lane.waiting::add);
+      requests.clear();
+    } else if (requests.isEmpty()) {
+      return null;
+    }
+    for (Pending removed : dropped.isEmpty() ? requests : dropped.keySet()) {
+      lane.waitingBytes -= removed.request.bytes();
+    }
+    lane.calls++;
+    long usedNanos =
+        requests.isEmpty() ? 0 : lane.waiting.usedNanos(requests.get(requests.size() - 1));
+    return new Batch(requests, dropped, usedNanos);
+  }
+
+  private boolean isDue(Lane lane, Pending first) {
+    return lane.hasFreeCall()
+        || lane.hasFullBatch()
+        || !first.part.equals(UNSENT)
+        || timer.nowNanos() - first.sinceNanos() >= TICK_NANOS;
+  }
+
+  private static boolean fits(Pending next, List<Pending> batch, long freeBytes) {
+    return batch.size() < RequestBatch.MAX_REQUESTS
+        && next.request.bytes() <= freeBytes
+        && next.part.equals(batch.get(0).part);
+  }
+
+  private long maxBatchBytes() {
+    return Math.min(MAX_BATCH_BYTES, log.sizes().maxBatchBytes() - EntryLayout.HEADER_BYTES);
+  }
+
+  private void maybeStartTimer(Lane lane) {
+    if (!lane.hasTimer && !lane.waiting.isEmpty() && (lane.sequence == null || lane.isLingering)) {
+      timer.executeWithRetry(() -> tick(lane), lane.isLingering ? LINGER_NANOS : TICK_NANOS);
+      lane.hasTimer = true;
     }
   }
 
@@ -241,162 +272,115 @@ public final class RequestQueue {
     lock.lock();
     try {
       lane.hasTimer = false;
-      lane.isThrottled = false;
       if (lane.isLingering) {
-        expectsBursts = lane.waiting.stream().anyMatch(batch -> batch.requests.size() > 1);
+        expectsBursts = lane.waiting.size() > 1;
+        lane.isLingering = false;
       }
-      lane.waiting.forEach(batch -> batch.isOpen = false);
     } finally {
       lock.unlock();
     }
     sendWaiting(lane);
   }
 
-  /** Fails the requests that must not be sent any more. If there are any, the others wait again. */
-  private boolean tryDropObsolete(Lane lane, Batch batch) {
-    List<Pending> kept = new ArrayList<>(batch.requests.size());
-    List<Pending> dropped = new ArrayList<>();
-    for (Pending pending : batch.requests) {
-      RuntimeException obstacle = pending.write.obstacle();
-      if (obstacle != null) {
-        pending.offset.completeExceptionally(obstacle);
-      } else if (pending.caller.isDone()) {
-        fail(pending, batch, withdrawal());
-      }
-      (pending.offset.isDone() ? dropped : kept).add(pending);
+  /**
+   * Makes a call, or fails the dropped requests. {@code isInAdd} means the caller's own request.
+   */
+  private void dispatch(Lane lane, Batch batch, boolean isInAdd) {
+    List<Pending> requests = batch.requests;
+    if (requests.isEmpty()) {
+      batch.dropped.forEach((pending, cause) -> fail(pending, pending, cause));
+      endAfterFailures(lane, batch.dropped.keySet());
+      return;
     }
-    if (!dropped.isEmpty()) {
-      endAfterFailures(
-          lane, dropped, kept.isEmpty() ? List.of() : List.of(batch.with(kept, batch.sinceOffset)));
-    }
-    return !dropped.isEmpty();
-  }
-
-  /** Not a {@code BackpressureException}, which the gate would retry while it rejects others. */
-  private NoLeaderException withdrawal() {
-    return new NoLeaderException(
-        "log %s: the request was withdrawn while it waited to be sent".formatted(log.logId()));
-  }
-
-  /** Makes a call. If {@code isInAdd}, the caller of {@link #add} handles a rejection. */
-  private void send(Lane lane, Batch batch, boolean isInAdd) {
     RequestBatch sent =
-        new RequestBatch(batch.requests.stream().map(Pending::request).toList(), batch.sinceOffset);
-    CompletableFuture<long[]> call = call(sent, batch.requests);
+        new RequestBatch(
+            requests.stream().map(pending -> pending.request).toList(),
+            requests.get(0).part.sinceOffset);
+    CompletableFuture<long[]> call =
+        lane.waiting.withRemainingTimeout(call(sent, requests), batch.usedNanos);
     Throwable rejection = Futures.failureOf(call);
     if (rejection != null && isInAdd) {
-      rejectInAdd(lane, batch.requests.get(0), Futures.cause(rejection));
-    } else if (rejection != null && mayRetry(batch, Futures.cause(rejection))) {
-      throttle(lane, batch);
-    } else {
-      batch.requests.forEach(pending -> pending.offset.storedWith(call));
-      var unused =
-          call.whenComplete(
-              (offsets, thrown) -> {
-                if (thrown == null) {
-                  succeeded(lane, batch, offsets);
-                } else {
-                  failed(lane, batch, Futures.cause(thrown), sent.sinceOffset());
-                }
-              });
+      // Do not wait for the write to settle, because its caller may try it again.
+      end(lane, false, List.of());
+      requests.get(0).offset.completeExceptionally(Futures.cause(rejection));
+      return;
     }
+    requests.forEach(pending -> pending.offset.storedWith(call));
+    var unused =
+        call.whenComplete(
+            (offsets, thrown) -> {
+              if (thrown == null) {
+                succeeded(lane, requests, offsets);
+              } else {
+                failed(lane, requests, Futures.cause(thrown), sent.sinceOffset());
+              }
+            });
   }
 
   private CompletableFuture<long[]> call(RequestBatch batch, List<Pending> requests) {
     try {
-      CompletableFuture<?> callers =
+      return backend.appendRequests(
+          batch,
           CompletableFuture.allOf(
-              requests.stream().map(Pending::caller).toArray(CompletableFuture<?>[]::new));
-      return api.gate().pass(batch.heldBytes(), () -> callUnlessWithdrawn(batch, callers));
+              requests.stream().map(each -> each.caller).toArray(CompletableFuture<?>[]::new)));
     } catch (RuntimeException | OutOfMemoryError e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private CompletableFuture<long[]> callUnlessWithdrawn(
-      RequestBatch batch, CompletableFuture<?> callers) {
-    if (!callers.isDone()) {
-      CompletableFuture<long[]> sent = backend.appendRequests(batch, callers);
-      if (!sent.isCompletedExceptionally() || !callers.isDone()) {
-        return sent;
-      }
-    }
-    return CompletableFuture.failedFuture(withdrawal());
-  }
-
-  /** Whether accepted requests may wait for capacity that the log's other calls are using. */
-  private boolean mayRetry(Batch batch, Throwable rejection) {
-    return rejection instanceof BackpressureException
-        && !log.hasFullDisk()
-        && timer.nowNanos() - batch.createdNanos < log.appendTimeoutNanos();
-  }
-
-  private void throttle(Lane lane, Batch batch) {
-    lock.lock();
+  private void succeeded(Lane lane, List<Pending> requests, long[] offsets) {
     try {
-      lane.waiting.addFirst(batch);
-      lane.isThrottled = true;
-      lane.calls--;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private void succeeded(Lane lane, Batch batch, long[] offsets) {
-    try {
-      end(lane, batch.requests, List.of());
+      end(lane, true, List.of());
     } finally {
       for (int i = 0; i < offsets.length; i++) {
-        batch.requests.get(i).offset.complete(offsets[i]);
+        requests.get(i).offset.complete(offsets[i]);
       }
     }
   }
 
-  private void failed(Lane lane, Batch batch, Throwable cause, OptionalLong since) {
-    List<Pending> all = batch.requests;
-    if (all.size() > 1
-        && (cause instanceof SequenceReusedException
-            || cause instanceof IllegalArgumentException)) {
-      int half = all.size() / 2;
-      Batch first = batch.with(all.subList(0, half), since);
-      end(lane, List.of(), List.of(first, batch.with(all.subList(half, all.size()), since)));
+  private void failed(Lane lane, List<Pending> all, Throwable cause, OptionalLong since) {
+    if (all.size() > 1 && isOwnFault(cause)) {
+      Part firstHalf = new Part(since);
+      Part secondHalf = new Part(since);
+      for (int i = 0; i < all.size(); i++) {
+        all.get(i).part = i < all.size() / 2 ? firstHalf : secondHalf;
+      }
+      end(lane, false, all);
     } else {
-      all.forEach(pending -> fail(pending, batch, cause));
-      endAfterFailures(lane, all, List.of());
+      all.forEach(pending -> fail(pending, all.get(0), cause));
+      endAfterFailures(lane, all);
     }
   }
 
-  private static void fail(Pending pending, Batch batch, Throwable cause) {
-    boolean isOwnFault =
-        cause instanceof SequenceReusedException || cause instanceof IllegalArgumentException;
-    boolean isUnknown =
-        cause instanceof AppendOutcomeUnknownException
-            || (batch.sinceOffset.isPresent() && !isOwnFault);
-    pending.offset.completeExceptionally(
-        isUnknown ? pending.request.unknownOutcome(cause, batch.requests.get(0).request) : cause);
+  private static boolean isOwnFault(Throwable cause) {
+    return cause instanceof SequenceReusedException || cause instanceof IllegalArgumentException;
   }
 
-  private void endAfterFailures(Lane lane, List<Pending> failed, List<Batch> again) {
+  private static void fail(Pending pending, Pending firstOfBatch, Throwable cause) {
+    boolean isUnknown =
+        cause instanceof AppendOutcomeUnknownException
+            || (pending.part.sinceOffset.isPresent() && !isOwnFault(cause));
+    pending.offset.completeExceptionally(
+        isUnknown ? pending.request.unknownOutcome(cause, firstOfBatch.request) : cause);
+  }
+
+  private void endAfterFailures(Lane lane, Collection<Pending> failed) {
     var unused =
         CompletableFuture.allOf(
                 failed.stream()
                     .map(pending -> pending.write.settled())
                     .toArray(CompletableFuture<?>[]::new))
-            .thenRun(() -> end(lane, failed, again));
+            .thenRun(() -> end(lane, false, List.of()));
   }
 
-  /** Ends a call: forgets the decided requests, and puts others back at the lane's front. */
-  private void end(Lane lane, List<Pending> decided, List<Batch> again) {
+  /** Ends a call, and returns the requests that are sent again to their places. */
+  private void end(Lane lane, boolean hasSucceeded, List<Pending> again) {
     lock.lock();
     try {
       lane.calls--;
-      lane.isThrottled = false;
-      count -= decided.size();
-      for (int i = 0; i < decided.size(); i++) {
-        heldBytes -= decided.get(i).request.heldBytes();
-      }
-      for (int i = again.size() - 1; i >= 0; i--) {
-        lane.waiting.addFirst(again.get(i));
+      again.forEach(lane::add);
+      if (hasSucceeded) {
+        lane.waiting.onSuccess();
       }
       if (lane.calls == 0 && lane.waiting.isEmpty()) {
         lanes.remove(lane.sequence);
@@ -405,6 +389,5 @@ public final class RequestQueue {
       lock.unlock();
     }
     sendWaiting(lane);
-    api.capacityFreed();
   }
 }

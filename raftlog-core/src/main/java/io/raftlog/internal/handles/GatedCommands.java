@@ -5,7 +5,7 @@ import io.raftlog.Commands;
 import io.raftlog.ReadOptions;
 import io.raftlog.internal.format.entry.RequestIds;
 import io.raftlog.internal.support.AppendGate;
-import io.raftlog.internal.support.HeldBytes;
+import io.raftlog.internal.support.GatedCalls;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * new records while a consumer group is being created. Commands must pass the gate because they
  * become records, just as appends do.
  */
-public record GatedCommands(Commands machine, LogBackend log, AppendGate gate) implements Commands {
+public record GatedCommands(Commands machine, LogBackend log, GatedCalls gate) implements Commands {
   @Override
   public CompletableFuture<Answer> submit(byte[] command) {
     return pass(null, command, machine::submit);
@@ -36,13 +36,11 @@ public record GatedCommands(Commands machine, LogBackend log, AppendGate gate) i
       if (requestId != null) {
         RequestIds.check(requestId);
       }
-      log.sizes().checkCommand(command);
-      if (gate.isOpen()) {
+      if (gate.isClear()) {
         return submit.apply(command);
       }
       byte[] copy = command.clone();
-      return new GatedAppends(log, gate)
-          .pass(HeldBytes.COMMAND.of(copy.length), () -> submit.apply(copy));
+      return gate.hold(() -> submit.apply(copy), log::reportFailedAppend);
     } catch (RuntimeException e) {
       log.reportFailedAppend(e);
       throw e;

@@ -1,9 +1,12 @@
 package io.raftlog.internal.handles;
 
+import io.raftlog.Answer;
 import io.raftlog.AppendResult;
+import io.raftlog.BackpressureException;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLogException;
 import io.raftlog.internal.format.entry.ControlRun;
+import io.raftlog.internal.format.entry.EntryDraft;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.replica.append.AppendCaller;
@@ -11,16 +14,20 @@ import io.raftlog.internal.replica.log.ControlOutcome;
 import io.raftlog.internal.replica.read.LogReader;
 import io.raftlog.internal.shared.NonBlockingThread;
 import io.raftlog.internal.shared.Printable;
+import io.raftlog.internal.shared.writes.CallBudget;
 import io.raftlog.internal.shared.writes.WriteAccount;
 import io.raftlog.internal.shared.writes.WriteOrder;
 import io.raftlog.internal.shared.writes.Writes;
 import io.raftlog.internal.support.AppendGate;
 import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.GatedCalls;
+import io.raftlog.internal.support.HeldBytes;
 import io.raftlog.internal.support.TaskTimer;
 import io.raftlog.internal.support.threads.SharedCallbacks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -34,13 +41,13 @@ import org.slf4j.LoggerFactory;
 final class LogWrites implements ProducerLog {
   private static final Logger LOG = LoggerFactory.getLogger(LogWrites.class);
 
-  /** The backoff before a producer retries appends that were rejected for lack of capacity. */
+  /** The backoff before a producer retries appends that were rejected, as for a full disk. */
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final NodeId node;
   private final LogBackend log;
   private final AppendGate gate;
-  private final GatedAppends appends;
+  final GatedCalls calls;
   private final Callbacks callbacks;
   private final TaskTimer timer;
   private final CapacityWaiters capacityWaiters;
@@ -48,7 +55,7 @@ final class LogWrites implements ProducerLog {
   private final Duration closeTimeout;
   private final Writes writes;
 
-  /** The producers and subscriptions that wait for capacity, each with the task that retries. */
+  /** The producers and subscriptions that are in a backoff, each with the task that retries. */
   private final Map<Object, Runnable> retries = new ConcurrentHashMap<>();
 
   LogWrites(
@@ -67,7 +74,7 @@ final class LogWrites implements ProducerLog {
     this.node = node;
     this.log = log;
     this.gate = gate;
-    this.appends = new GatedAppends(log, gate);
+    this.calls = new GatedCalls(gate, callbacks);
     this.callbacks = callbacks;
     this.timer = timer;
     this.capacityWaiters = capacityWaiters;
@@ -122,7 +129,7 @@ final class LogWrites implements ProducerLog {
 
   @Override
   public CompletableFuture<ControlOutcome> append(ControlRun run) {
-    return gate.pass(run.encodedBytes(), () -> log.append(run));
+    return calls.pass(() -> log.append(run));
   }
 
   @Override
@@ -132,7 +139,7 @@ final class LogWrites implements ProducerLog {
       long firstSequence,
       RecordBodies records,
       AppendCaller caller) {
-    return appends.tryAppend(producer, registration, firstSequence, records, caller);
+    return log.tryAppend(producer, registration, firstSequence, records, caller);
   }
 
   @Override
@@ -165,8 +172,8 @@ final class LogWrites implements ProducerLog {
   }
 
   @Override
-  public long maxWaitingBytes() {
-    return log.maxWaitingBytes();
+  public AppendGate gate() {
+    return gate;
   }
 
   @Override
@@ -175,15 +182,58 @@ final class LogWrites implements ProducerLog {
   }
 
   @Override
-  public long maxInFlightBytes() {
-    return log.maxInFlightBytes();
+  public CallBudget.OfLog budget() {
+    return log.budget();
+  }
+
+  @Override
+  public long heldBytes(long bytes) {
+    return log.heldBytes(bytes);
   }
 
   CompletableFuture<AppendResult> appendUnregistered(
       ProducerId producer, long firstSequence, RecordBodies records) {
     sizes().check(producer, firstSequence, records);
+    long bytes = EntryDraft.bytesFor(producer, records);
+    return start(
+        WriteOrder.ofSequences(producer),
+        bytes,
+        log.heldBytes(bytes),
+        () -> {
+          if (calls.isClear()) {
+            return log.append(producer, firstSequence, records);
+          }
+          RecordBodies copy = records.copy();
+          return calls.hold(
+              () -> log.append(producer, firstSequence, copy), log::reportFailedAppend);
+        });
+  }
+
+  /** Makes the call that submits a state machine's command. */
+  CompletableFuture<Answer> command(byte[] command, Supplier<CompletableFuture<Answer>> submit) {
+    try {
+      // Before the charge, so that a command that can never be sent does not wait for capacity.
+      sizes().checkCommand(Objects.requireNonNull(command, "command must not be null"));
+    } catch (RuntimeException e) {
+      rejected(e);
+      throw e;
+    }
+    return start(
+        WriteOrder.UNKNOWN_KEY, command.length, HeldBytes.COMMAND.of(command.length), submit);
+  }
+
+  private <T> CompletableFuture<T> start(
+      WriteOrder order, long bytes, long held, Supplier<CompletableFuture<T>> call) {
     return writes.start(
-        WriteOrder.ofSequences(producer), () -> appends.append(producer, firstSequence, records));
+        order,
+        write -> {
+          BackpressureException full = write.tryCharge(log.budget(), bytes, held);
+          if (full == null) {
+            return call.get();
+          }
+          rejected(full);
+          return CompletableFuture.failedFuture(full);
+        });
   }
 
   /** Runs all pending retries without waiting for their backoff. */

@@ -7,7 +7,9 @@ import io.raftlog.internal.format.entry.RecordBodies;
 import io.raftlog.internal.replica.append.AppendAccumulator;
 import io.raftlog.internal.replica.append.AppendCaller;
 import io.raftlog.internal.replica.log.ControlOutcome;
+import io.raftlog.internal.shared.writes.CallBudget;
 import io.raftlog.internal.shared.writes.Writes;
+import io.raftlog.internal.support.AppendGate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -53,10 +55,13 @@ interface ProducerLog {
    */
   void waitToClose(Supplier<@Nullable CompletableFuture<?>> nextDecision);
 
-  long maxInFlightBytes();
+  AppendGate gate();
 
-  /** The maximum bytes that a producer may buffer while the log is at its in-flight limit. */
-  long maxWaitingBytes();
+  /** See {@link LogBackend#budget}. */
+  CallBudget.OfLog budget();
+
+  /** See {@link LogBackend#heldBytes}. */
+  long heldBytes(long bytes);
 
   /** Returns the queue in which blocking callers wait while too much data is in flight. */
   CapacityWaiters capacityWaiters();

@@ -25,6 +25,7 @@ import io.raftlog.internal.replica.tables.PositionTable;
 import io.raftlog.internal.replica.tables.Subscribed;
 import io.raftlog.internal.shared.Printable;
 import io.raftlog.internal.shared.subscriptions.SubscriptionKind;
+import io.raftlog.internal.shared.writes.CallBudget;
 import io.raftlog.internal.subscription.RecordSource;
 import io.raftlog.internal.subscription.Subscriptions;
 import io.raftlog.internal.support.Futures;
@@ -60,6 +61,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   private static final class CommitBatch {
     final List<CompletableFuture<Void>> calls = new ArrayList<>();
     final List<RecordBodies> results = new ArrayList<>();
+    final List<CallBudget.Charge> charges = new ArrayList<>();
     long bytes;
     long position;
 
@@ -282,15 +284,26 @@ final class SubscriptionHandle implements Subscription, RecordSource {
               .formatted(nextOffset, log.endOffset()));
     }
     BackpressureException rejected = rejection(records);
-    return rejected == null ? queue(nextOffset, records) : CompletableFuture.failedFuture(rejected);
+    if (rejected != null || records == null) {
+      return rejected == null ? queue(nextOffset, null) : CompletableFuture.failedFuture(rejected);
+    }
+    // The first waiting results are always accepted, so that busy producers cannot stall a
+    // subscriber.
+    CallBudget.OfLog budget = log.backend().budget();
+    long bytes = records.encodedBytes();
+    long held = log.backend().heldBytes(bytes) + bytes;
+    CallBudget.Charge charge =
+        waitingBytes == 0 ? budget.charge(bytes, held) : budget.tryCharge(bytes, held);
+    if (charge == null) {
+      return CompletableFuture.failedFuture(budget.rejection());
+    }
+    CompletableFuture<Void> future = queue(nextOffset, records);
+    waiting.getLast().charges.add(charge);
+    return future;
   }
 
   private @Nullable BackpressureException rejection(@Nullable RecordBodies records) {
-    boolean fits =
-        records == null
-            || waitingBytes == 0
-            || waitingBytes + records.encodedBytes() <= log.writes.maxWaitingBytes();
-    if (waitingCalls < MAX_CALLS && fits) {
+    if (waitingCalls < MAX_CALLS) {
       return records == null ? null : log.rejectionOfRecords();
     }
     return new BackpressureException(
@@ -474,6 +487,7 @@ final class SubscriptionHandle implements Subscription, RecordSource {
   }
 
   private void complete(CommitBatch batch, @Nullable Throwable failure) {
+    batch.charges.forEach(CallBudget.Charge::release);
     log.writes.completeAll(
         batch.calls.stream()
             .<Runnable>map(

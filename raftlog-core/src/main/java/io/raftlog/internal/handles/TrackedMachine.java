@@ -5,7 +5,6 @@ import io.raftlog.ReadOptions;
 import io.raftlog.Replicated;
 import io.raftlog.StateMachine;
 import io.raftlog.StateStatus;
-import io.raftlog.internal.shared.writes.WriteOrder;
 import io.raftlog.internal.shared.writes.Writes;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,21 +13,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The application's view of a state machine, whose commands are {@link Writes}. Thread-safe. */
-public record TrackedMachine<S extends StateMachine>(Replicated<S> machine, Writes writes)
+public record TrackedMachine<S extends StateMachine>(Replicated<S> machine, NodeLog log)
     implements Replicated<S> {
   @Override
   public CompletableFuture<Answer> submit(byte[] command) {
-    return writes.start(WriteOrder.UNKNOWN_KEY, () -> machine.submit(command));
+    return log.writes.command(command, () -> machine.submit(command));
   }
 
   @Override
   public CompletableFuture<Answer> submit(String requestId, byte[] command) {
-    return writes.start(WriteOrder.UNKNOWN_KEY, () -> machine.submit(requestId, command));
+    return log.writes.command(command, () -> machine.submit(requestId, command));
   }
 
   @Override
   public CompletableFuture<Answer> submitUntilAnswered(byte[] command) {
-    return writes.start(WriteOrder.UNKNOWN_KEY, () -> machine.submitUntilAnswered(command));
+    return log.writes.command(command, () -> machine.submitUntilAnswered(command));
   }
 
   @Override

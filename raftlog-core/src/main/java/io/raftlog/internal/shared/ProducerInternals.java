@@ -10,6 +10,12 @@ public interface ProducerInternals {
    */
   void markRecordsAsStored();
 
+  /**
+   * Keeps the instance's {@code CallBudget} from rejecting or counting this producer's appends,
+   * because its owner has only a few in flight, or has charged them itself.
+   */
+  void exemptFromBudget();
+
   /** Closes the producer, and neither waits nor throws. For owners that check every future. */
   void closeNow();
 

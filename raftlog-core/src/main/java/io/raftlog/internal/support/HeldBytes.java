@@ -12,6 +12,9 @@ public enum HeldBytes {
   /** A client's append of records. */
   REMOTE_APPEND(1_024, 1),
 
+  /** A message that is kept beside its append, for a retry under another registration. */
+  MESSAGE(512, 1),
+
   /** A conditional append or a request: its events, their stored form, and a client's message. */
   CONDITIONAL_APPEND(2_700, 3),
 

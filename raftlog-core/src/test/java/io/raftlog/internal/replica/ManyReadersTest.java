@@ -38,7 +38,7 @@ class ManyReadersTest {
 
   private record Reader(long offset, ReadLease lease, CompletableFuture<ReadResult> result) {}
 
-  private final MemoryBudget memory = new MemoryBudget(1, 1 << 24, 1 << 24, BUDGET_BYTES);
+  private final MemoryBudget memory = new MemoryBudget(1 << 24, 1 << 24, BUDGET_BYTES);
   private final MemoryStorage storage = new MemoryStorage();
   private final Replica replica =
       Replicas.lonely(

@@ -261,7 +261,7 @@ class ReplicaRecoveryTest {
   }
 
   private static OptionalLong sizeOf(Replica replica) {
-    return replica.reader().usage(replica.appends()).retainedBytes();
+    return replica.reader().usage(0, 0).retainedBytes();
   }
 
   @SuppressWarnings("ByteBufferBackingArray") // ChaosLog allocates an array for each entry

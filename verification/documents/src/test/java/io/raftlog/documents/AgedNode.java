@@ -24,7 +24,8 @@ final class AgedNode {
     RECENT_KEYS,
     PRODUCER_IDS,
     CACHES_AND_BUFFERS,
-    PENDING_CALLS
+    EACH_KIND_OF_CALL,
+    ALL_CALLS_ON_MANY_LOGS
   }
 
   private interface Append {
@@ -53,7 +54,8 @@ final class AgedNode {
         case RECENT_KEYS -> aged.checkRecentKeys();
         case PRODUCER_IDS -> aged.checkProducerIds();
         case CACHES_AND_BUFFERS -> aged.checkCachesAndBuffers();
-        case PENDING_CALLS -> PendingCallsHeap.check();
+        case EACH_KIND_OF_CALL -> PendingCallsHeap.checkEachKind();
+        case ALL_CALLS_ON_MANY_LOGS -> PendingCallsHeap.checkAllKindsOnManyLogs();
       }
       System.exit(0);
     } catch (Throwable e) {

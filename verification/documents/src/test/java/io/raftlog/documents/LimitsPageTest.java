@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LimitsPageTest {
   /** With these flags, the used heap after a full collection is exactly the live heap. */
   private static final JavaProcess JVM =
-      JavaProcess.QUICK.withNativeAccess().with("-Xmx256m", "-XX:MarkSweepDeadRatio=0");
+      JavaProcess.QUICK.withNativeAccess().with("-XX:MarkSweepDeadRatio=0");
 
   @ParameterizedTest
   @EnumSource
@@ -26,7 +26,8 @@ class LimitsPageTest {
       throws Exception {
     Path output = directory.resolve("output.txt");
     Process process =
-        JVM.running(AgedNode.class.getName(), List.of(use.name(), directory.toString()))
+        JVM.with(use == AgedNode.Use.ALL_CALLS_ON_MANY_LOGS ? "-Xmx128m" : "-Xmx256m")
+            .running(AgedNode.class.getName(), List.of(use.name(), directory.toString()))
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();

@@ -148,6 +148,10 @@ public final class DeadLetters {
         .thenCompose(
             registered -> {
               producer = registered;
+              // A slice writes one dead letter at a time, which full buffers must not delay.
+              if (registered instanceof ProducerInternals internals) {
+                internals.exemptFromBudget();
+              }
               long last = registered.lastOffset();
               return last < 0
                   ? noOffset()

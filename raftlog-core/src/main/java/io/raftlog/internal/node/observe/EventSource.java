@@ -1,5 +1,6 @@
 package io.raftlog.internal.node.observe;
 
+import io.raftlog.internal.handles.ReplicaBackend;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.replica.StatusListeners;
 import io.raftlog.internal.replica.log.Journal;
@@ -23,9 +24,10 @@ public record EventSource(
     Consumer<@Nullable Probe> probes,
     LongSupplier writingNanos) {
 
-  public static EventSource of(Replica replica, Journal journal) {
+  public static EventSource of(ReplicaBackend log, Journal journal) {
+    Replica replica = log.replica();
     return new EventSource(
-        () -> replica.reader().usage(replica.appends()),
+        log::usage,
         replica.statusListeners(),
         probe -> {
           replica.appends().observe(probe);

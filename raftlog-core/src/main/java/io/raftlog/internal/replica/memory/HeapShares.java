@@ -1,6 +1,7 @@
 package io.raftlog.internal.replica.memory;
 
 import io.raftlog.LogOptions;
+import io.raftlog.internal.shared.writes.CallBudget;
 import java.util.Collection;
 
 /**
@@ -8,9 +9,8 @@ import java.util.Collection;
  * options may use the whole budget; several logs share the budget. If a log's option exceeds its
  * default, the excess is added to the shared total.
  *
- * <p>A quarter of the append budget is divided among the logs, and the rest is lent out in pieces
- * of {@link InFlightShare#PIECE_BYTES}. One busy log can thus use most of the budget, but cannot
- * prevent another log from appending. Caches evict the oldest entries across all logs.
+ * <p>{@link CallBudget} limits the pending calls, and caches evict the oldest entries across all
+ * logs.
  *
  * <p>With per-log limits alone, many logs would exhaust the heap, and equal shares would starve a
  * single busy log.
@@ -55,7 +55,7 @@ public final class HeapShares {
   private final MemoryBudget budget;
   private final long heapBytes;
   private int logs;
-  private long inFlightBytes;
+  private final CallBudget calls;
   private long cacheBytes;
   private volatile long inFlightBytesOfOne;
 
@@ -66,8 +66,8 @@ public final class HeapShares {
    */
   public HeapShares(Collection<LogOptions> logs, long heapBytes) {
     this.heapBytes = heapBytes;
-    budget = new MemoryBudget(1, 0, 0, Math.max(SMALLEST_SHARE_BYTES, heapBytes / READ_DIVISOR));
-    inFlightBytes = Math.max(SMALLEST_SHARE_BYTES, heapBytes / IN_FLIGHT_DIVISOR);
+    budget = new MemoryBudget(0, 0, Math.max(SMALLEST_SHARE_BYTES, heapBytes / READ_DIVISOR));
+    calls = new CallBudget(Math.max(SMALLEST_SHARE_BYTES, heapBytes / IN_FLIGHT_DIVISOR));
     cacheBytes = Math.max(SMALLEST_SHARE_BYTES, heapBytes / CACHE_DIVISOR);
     divide();
     logs.forEach(this::add);
@@ -84,15 +84,15 @@ public final class HeapShares {
 
   private void count(int change, LogOptions options) {
     logs += change;
-    inFlightBytes +=
-        change * excessOver(LogOptions.DEFAULT_MAX_IN_FLIGHT_BYTES, options.maxInFlightBytes());
+    calls.grow(
+        change * excessOver(LogOptions.DEFAULT_MAX_IN_FLIGHT_BYTES, options.maxInFlightBytes()));
     cacheBytes += change * excessOver(LogOptions.DEFAULT_CACHE_BYTES, options.cacheBytes());
     divide();
   }
 
   private void divide() {
-    inFlightBytesOfOne = inFlightBytes / Math.max(1, logs);
-    budget.resize(Math.max(1, logs), inFlightBytes, cacheBytes);
+    inFlightBytesOfOne = calls.maxBytes() / Math.max(1, logs);
+    budget.resize(calls.maxBytes(), cacheBytes);
   }
 
   private static long excessOver(long usual, long asked) {
@@ -113,13 +113,13 @@ public final class HeapShares {
     return Math.max(MIN_FOLLOWER_BYTES, Math.min(MAX_FOLLOWER_BYTES, share));
   }
 
-  /** The maximum bytes of appends in flight on all logs. */
-  public long inFlightBytes() {
-    return inFlightBytes;
+  /** The memory of the pending calls on all logs. */
+  public CallBudget calls() {
+    return calls;
   }
 
-  /** The maximum bytes that one producer may buffer while its log is at the in-flight limit. */
-  public long maxWaitingBytes(LogOptions options) {
+  /** Returns the size of the {@link #calls} budget divided among the logs, within a log's limit. */
+  public long inFlightBytesOfOne(LogOptions options) {
     return Math.min(options.maxInFlightBytes(), inFlightBytesOfOne);
   }
 }

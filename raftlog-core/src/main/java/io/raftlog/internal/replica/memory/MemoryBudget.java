@@ -3,7 +3,6 @@ package io.raftlog.internal.replica.memory;
 import io.raftlog.NodeId;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the memory that all logs of a node use together. Each log has limits of its own, but with
@@ -12,25 +11,16 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class MemoryBudget {
   /**
-   * A quarter of the in-flight limit is divided into guaranteed quotas per log; the rest is a
-   * shared pool.
-   */
-  private static final int GUARANTEED_DIVISOR = 4;
-
-  /**
    * The caches are sized to hold the in-flight appends of this many nodes. In a larger cluster, the
    * limits of each log apply first.
    */
   private static final int NODES = 4;
 
-  private final AtomicLong ownInFlightBytes = new AtomicLong();
-  private final AtomicLong lendableInFlightBytes = new AtomicLong();
   private final CacheBudget newest = new CacheBudget(0, 0);
   private final CacheBudget cold = new CacheBudget(0, 0);
   private final ReadBudget reads;
   private final CheckpointBudget checkpoints = new CheckpointBudget();
   private final Map<NodeId, CheckpointBudget> snapshots = new HashMap<>();
-  private long sharedInFlightBytes;
 
   /**
    * Creates a node's budget.
@@ -41,21 +31,16 @@ public final class MemoryBudget {
    *     a second budget of the same size
    * @param readBytes the maximum bytes of records kept in memory for readers
    */
-  public MemoryBudget(int logs, long inFlightBytes, long cacheBytes, long readBytes) {
+  public MemoryBudget(long inFlightBytes, long cacheBytes, long readBytes) {
     this.reads = new ReadBudget(readBytes);
-    resize(logs, inFlightBytes, cacheBytes);
+    resize(inFlightBytes, cacheBytes);
   }
 
   /**
    * Changes the budget. Only one thread at a time may call this. Memory already in use above the
    * new limits is not reclaimed.
    */
-  public void resize(int logs, long inFlightBytes, long cacheBytes) {
-    long own = inFlightBytes / GUARANTEED_DIVISOR / logs;
-    long shared = inFlightBytes - own * logs;
-    ownInFlightBytes.set(own);
-    lendableInFlightBytes.addAndGet(shared - sharedInFlightBytes);
-    sharedInFlightBytes = shared;
+  public void resize(long inFlightBytes, long cacheBytes) {
     newest.resize(cacheBytes, saturated(cacheBytes, inFlightBytes));
     cold.resize(cacheBytes, cacheBytes);
   }
@@ -72,12 +57,7 @@ public final class MemoryBudget {
 
   /** Creates a budget without node-wide limits. Each log's own limits still apply. */
   public static MemoryBudget unlimited() {
-    return new MemoryBudget(1, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
-  }
-
-  /** Creates one log's share of the in-flight limit; to be called once for each log. */
-  public InFlightShare inFlightShare() {
-    return new InFlightShare(ownInFlightBytes, lendableInFlightBytes);
+    return new MemoryBudget(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
   }
 
   /** Memory for the newest entries. */

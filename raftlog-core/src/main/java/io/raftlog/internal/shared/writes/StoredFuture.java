@@ -24,6 +24,11 @@ public final class StoredFuture<T> extends CompletableFuture<T> {
     source = other;
   }
 
+  /** Whether the success is known. */
+  public boolean isStored() {
+    return isStored(this);
+  }
+
   static boolean isStored(@Nullable CompletableFuture<?> future) {
     if (future instanceof StoredFuture<?> early && (early.isStored || isStored(early.source))) {
       return true;

@@ -14,13 +14,8 @@ import org.jspecify.annotations.Nullable;
  * knows the call's outcome, which the caller's future cannot tell, because the caller may complete
  * or cancel that future. Thread-safe.
  *
- * <ol>
- *   <li>The constructor adds the write to the {@link HandlerScope} of the calling thread, if any.
- *   <li>From {@link #accept} on, the write counts in its {@link WriteAccount}.
- *   <li>If it cannot be sent, it is {@linkplain #reject rejected}, or {@linkplain #discard
- *       discarded} because the call has thrown.
- *   <li>Otherwise it later {@linkplain #succeed succeeds} or {@linkplain #fail fails}.
- * </ol>
+ * <p>The constructor adds the write to the {@link HandlerScope} of the calling thread, if any. The
+ * write then passes through its {@link Phase}s, and each step asserts the phase that it leaves.
  *
  * <p>Most calls need only {@link Writes#start}, which takes these steps.
  *
@@ -30,14 +25,29 @@ public final class Write<T extends @Nullable Object> {
   /** The writes that were rejected during the current thread's {@link #tryAccept}. */
   private static final ThreadLocal<@Nullable List<Write<?>>> REJECTED = new ThreadLocal<>();
 
+  /** How far a write has come. It only moves forward, and may skip phases. */
+  private enum Phase {
+    /** The call has not been accepted yet. */
+    NEW,
+
+    /**
+     * The write counts in its {@link WriteAccount}. The class that knows the size of its records
+     * {@linkplain #tryCharge charges} it, and then sends it or lets it wait.
+     */
+    PENDING,
+
+    /** The log has confirmed the write, but its callback has not run yet. */
+    STORED,
+
+    /** The write has its outcome, and counts nowhere. Its future completes next. */
+    DECIDED
+  }
+
   private final WriteAccount account;
   private final CheckedFuture<T> future;
 
   /** The write's place in the handler call to which it belongs, or null. */
   private final HandlerScope.@Nullable Entry entry;
-
-  /** Completes just before {@link #future}, with the failure or null. */
-  private final CompletableFuture<@Nullable Throwable> decided = new CompletableFuture<>();
 
   /** The position among the account's writes, from 1 on. The account's lock guards these fields. */
   long number;
@@ -46,14 +56,19 @@ public final class Write<T extends @Nullable Object> {
   @Nullable Write<?> newer;
   WriteAccount.Counted counted = WriteAccount.Counted.NO;
 
+  /** Set by the caller's thread, before any other thread can decide the write. */
+  private CallBudget.@Nullable Charge charge;
+
   private volatile boolean isChecked;
   private volatile @Nullable Throwable failure;
 
-  /** Whether the log has confirmed the write, even if its callback has not run yet. */
-  private volatile boolean isStored;
+  private volatile Phase phase = Phase.NEW;
 
   /** The future that decides this write, if {@link #follow} was called. */
   private volatile @Nullable CompletableFuture<?> source;
+
+  /** Completes when the write is decided; null unless a flush waits for this write. */
+  private volatile @Nullable CompletableFuture<Boolean> decided;
 
   /** What a close waits for; null unless it waits for this write. */
   private volatile @Nullable CompletableFuture<Boolean> awaited;
@@ -136,16 +151,39 @@ public final class Write<T extends @Nullable Object> {
             earlier);
   }
 
-  /**
-   * Counts the write as pending. The caller must then look at {@link WriteAccount#rejection}, and
-   * reject the write if a close has begun.
-   */
-  public void accept() {
+  /** Counts the write as pending. Returns why it must be rejected all the same, or null. */
+  public @Nullable RuntimeException accept() {
+    require(phase == Phase.NEW, "accepted");
+    phase = Phase.PENDING;
+    // Look for a close only afterwards, so that either this call or the close sees the other.
     account.maybeAdd(this);
+    RuntimeException closure = account.rejection();
+    return closure == null ? obstacle() : closure;
+  }
+
+  private void require(boolean isAllowed, String step) {
+    if (!isAllowed) {
+      throw new IllegalStateException("a write cannot be %s in phase %s".formatted(step, phase));
+    }
+  }
+
+  /**
+   * Charges the write until its outcome, unless an earlier attempt of its call has done so. The
+   * arguments are those of {@link CallBudget.OfLog#tryCharge}.
+   *
+   * @return why the write must be rejected, or null
+   */
+  public @Nullable BackpressureException tryCharge(CallBudget.OfLog budget, long bytes, long held) {
+    require(phase == Phase.PENDING, "charged");
+    if (charge == null) {
+      charge = budget.tryCharge(bytes, held);
+    }
+    return charge == null ? budget.rejection() : null;
   }
 
   /** Fails a write that was not sent. */
   public void reject(Throwable cause) {
+    require(phase == Phase.NEW || phase == Phase.PENDING, "rejected");
     failure = cause;
     List<Write<?>> deferred = REJECTED.get();
     if (deferred == null) {
@@ -167,28 +205,43 @@ public final class Write<T extends @Nullable Object> {
 
   /** Forgets a write whose call has thrown before it appended anything. */
   public void discard() {
+    require(phase != Phase.DECIDED, "discarded");
     decide(null);
   }
 
   /** Announces {@link #succeed} while its callback may still be queued. Does not block. */
   public void markStored() {
-    isStored = true;
-    CompletableFuture<Boolean> waiter = awaited;
+    // No assertion, which would stop the event loop if a call was discarded for lack of memory.
+    if (phase == Phase.PENDING) {
+      phase = Phase.STORED;
+    }
+    signal(awaited);
+  }
+
+  private boolean isAccepted() {
+    Phase now = phase;
+    return now == Phase.PENDING || now == Phase.STORED;
+  }
+
+  private static void signal(@Nullable CompletableFuture<Boolean> waiter) {
     if (waiter != null) {
       waiter.complete(true);
     }
   }
 
   public void succeed(T result) {
+    require(isAccepted(), "completed");
     decide(null);
     future.complete(result);
   }
 
   /**
-   * Announces {@link #fail}, so that later writes see their {@link #obstacle}. Runs no callback of
-   * the application, so the caller may hold a lock.
+   * Decides that the write has failed, so that later writes see their {@link #obstacle}. Runs no
+   * callback of the application, so the caller may hold a lock, and call {@link #completeAsFailed}
+   * later.
    */
   public void markFailed(Throwable cause) {
+    require(isAccepted(), "failed");
     failure = cause;
     account.recount(this);
     decide(cause);
@@ -196,14 +249,26 @@ public final class Write<T extends @Nullable Object> {
 
   public void fail(Throwable cause) {
     markFailed(cause);
+    completeAsFailed(cause);
+  }
+
+  /** Fails only the future. A write that is still pending stays so, as after a caller's timeout. */
+  public void completeAsFailed(Throwable cause) {
     future.completeExceptionally(cause);
   }
 
   private void decide(@Nullable Throwable cause) {
+    CallBudget.Charge held = charge;
+    charge = null;
+    if (held != null) {
+      held.release();
+    }
     account.remove(this);
-    // Release the source only now. Until the removal, it may be the only sign of the success.
+    phase = Phase.DECIDED;
+    // Release the source only now. Until then, it may be the only sign of the success.
     source = null;
-    decided.complete(cause);
+    signal(awaited);
+    signal(decided);
     if (entry != null) {
       entry.decided(cause);
     }
@@ -211,6 +276,7 @@ public final class Write<T extends @Nullable Object> {
 
   /** Lets an accepted write succeed or fail together with a future. */
   void follow(CompletableFuture<T> sent) {
+    require(phase == Phase.PENDING, "sent");
     source = sent;
     var unused =
         sent.whenComplete(
@@ -242,7 +308,8 @@ public final class Write<T extends @Nullable Object> {
   }
 
   boolean isUndecided() {
-    return !isStored && !decided.isDone() && !StoredFuture.isStored(source);
+    CompletableFuture<?> sent = source; // Read it first, because a decision releases it.
+    return phase == Phase.PENDING && !StoredFuture.isStored(sent);
   }
 
   /** Completes when the write is no longer undecided. Called under the account's lock. */
@@ -250,23 +317,27 @@ public final class Write<T extends @Nullable Object> {
     CompletableFuture<Boolean> waiter =
         Objects.requireNonNullElseGet(awaited, CompletableFuture::new);
     awaited = waiter;
-    if (isStored) {
+    if (phase != Phase.PENDING) {
       waiter.complete(true);
     }
-    return CompletableFuture.anyOf(waiter, decided);
+    return waiter;
   }
 
   /** Whether the write has an outcome, and its future is complete. */
   public boolean isReported() {
-    return decided.isDone() && future.isDone();
+    return phase == Phase.DECIDED && future.isDone();
   }
 
-  /** Completes when {@link #isReported}, with the write's failure or null. */
+  /** Completes when {@link #isReported}, with the write's failure or null. Call it only once. */
   public CompletableFuture<@Nullable Throwable> reported() {
+    CompletableFuture<Boolean> waiter = new CompletableFuture<>();
+    decided = waiter;
+    if (phase == Phase.DECIDED) {
+      waiter.complete(true);
+    }
     CompletableFuture<@Nullable Throwable> reported = new CompletableFuture<>();
     var unused =
-        decided.thenAccept(
-            cause -> CheckedFuture.observe(future, thrown -> reported.complete(cause)));
+        waiter.thenRun(() -> CheckedFuture.observe(future, thrown -> reported.complete(failure)));
     return reported;
   }
 }

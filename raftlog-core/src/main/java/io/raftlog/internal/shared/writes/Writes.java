@@ -46,48 +46,22 @@ public record Writes(String logId, WriteAccount account, Capacity capacity) {
    *     write, so the call must check that write's future
    */
   public <T> CompletableFuture<T> start(WriteOrder order, Supplier<CompletableFuture<T>> call) {
-    return start(order, HandlerScope.current() != null, write -> call.get());
+    return start(order, write -> call.get());
   }
 
-  /**
-   * Like {@link #start(WriteOrder, Supplier)}, for a call that the application withdraws by
-   * completing or cancelling the future. Cancelling also counts as a check.
-   *
-   * @param call receives the write, and a future that completes when the application's future does
-   */
-  public <T> CompletableFuture<T> startWithdrawable(
-      WriteOrder order, BiFunction<Write<T>, CompletableFuture<?>, CompletableFuture<T>> call) {
-    CompletableFuture<Boolean> caller = new CompletableFuture<>();
-    CompletableFuture<T> result =
-        start(order, HandlerScope.current() != null, write -> call.apply(write, caller));
-    CheckedFuture.observe(
-        result,
-        thrown -> {
-          if (thrown instanceof CancellationException) {
-            var unused = result.isCompletedExceptionally();
-          }
-          caller.complete(true);
-        });
-    return result;
-  }
-
-  /**
-   * Like {@link #start(WriteOrder, Supplier)}, for a call that decides itself whether to wait for
-   * capacity, or that needs its write.
-   */
+  /** Like {@link #start(WriteOrder, Supplier)}, for a call that needs its write. */
   public <T> CompletableFuture<T> start(
-      WriteOrder order, boolean waits, Function<Write<T>, CompletableFuture<T>> call) {
+      WriteOrder order, Function<Write<T>, CompletableFuture<T>> call) {
     Write<T> write = new Write<>(account, logId, order);
-    RuntimeException obstacle = write.obstacle();
+    RuntimeException obstacle = write.accept();
     if (obstacle != null) {
       write.reject(obstacle);
       return write.future();
     }
-    write.accept();
     CompletableFuture<T> sent;
     try {
       Supplier<CompletableFuture<T>> attempt = () -> attempt(write, call);
-      sent = waits ? whenRoom(attempt) : attempt.get();
+      sent = HandlerScope.current() != null ? whenRoom(attempt) : attempt.get();
     } catch (RuntimeException | Error e) {
       write.discard();
       throw e;
@@ -100,6 +74,27 @@ public record Writes(String logId, WriteAccount account, Capacity capacity) {
       write.reject(Failure.of(rejection).cause());
     }
     return write.future();
+  }
+
+  /**
+   * Like {@link #start(WriteOrder, Supplier)}, for a call that the application withdraws by
+   * completing or cancelling the future. Cancelling also counts as a check.
+   *
+   * @param call receives the write, and a future that completes when the application's future does
+   */
+  public <T> CompletableFuture<T> startWithdrawable(
+      WriteOrder order, BiFunction<Write<T>, CompletableFuture<?>, CompletableFuture<T>> call) {
+    CompletableFuture<Boolean> caller = new CompletableFuture<>();
+    CompletableFuture<T> result = start(order, write -> call.apply(write, caller));
+    CheckedFuture.observe(
+        result,
+        thrown -> {
+          if (thrown instanceof CancellationException) {
+            var unused = result.isCompletedExceptionally();
+          }
+          caller.complete(true);
+        });
+    return result;
   }
 
   private <T> CompletableFuture<T> attempt(
@@ -133,7 +128,7 @@ public record Writes(String logId, WriteAccount account, Capacity capacity) {
     }
     Write<T> write = HandlerScope.outside(() -> new Write<>(account, logId, WriteOrder.NONE));
     write.check();
-    write.accept();
+    var unused = write.accept();
     write.follow(call);
     return write.future();
   }

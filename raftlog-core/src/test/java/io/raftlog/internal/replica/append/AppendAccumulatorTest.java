@@ -6,8 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.management.ThreadMXBean;
 import io.raftlog.AppendResult;
-import io.raftlog.BackpressureException;
-import io.raftlog.NodeClosedException;
 import io.raftlog.internal.format.entry.EntryLayout;
 import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.RecordBodies;
@@ -20,7 +18,6 @@ import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -73,30 +70,6 @@ class AppendAccumulatorTest {
     byte[] header = new byte[EntryLayout.HEADER_BYTES];
     takeOne().encoded().get(header);
     assertThat(header).containsOnly(0);
-  }
-
-  @Test
-  void shouldReportClosedEvenWhenFull() {
-    // given
-    AppendAccumulator full =
-        new AppendAccumulator(Configs.single(), MemoryBudget.unlimited(), () -> {});
-    RecordBodies half = RecordBodies.of(List.of(new byte[600]));
-    CompletableFuture<AppendResult> last;
-    long sequence = 0;
-    do {
-      last = full.append(P, 0, sequence++, half);
-    } while (!last.isCompletedExceptionally());
-    assertThat(last)
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withCauseInstanceOf(BackpressureException.class);
-    // when
-    full.close(new NodeClosedException("closed"));
-    // then
-    assertThat(full.append(P, 0, sequence, half))
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .withCauseInstanceOf(NodeClosedException.class);
   }
 
   @Test
@@ -170,7 +143,7 @@ class AppendAccumulatorTest {
     }
     long allocated = threads.getCurrentThreadAllocatedBytes() - before;
     // then
-    assertThat(accumulator.inFlightAppends()).isEqualTo(records + 1);
+    assertThat(accumulator.inFlightBytes()).isGreaterThan((records + 1L) * recordBytes);
     assertThat(allocated).isLessThan(2L * records * recordBytes);
   }
 

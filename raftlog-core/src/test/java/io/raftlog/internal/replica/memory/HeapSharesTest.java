@@ -17,7 +17,7 @@ class HeapSharesTest {
     HeapShares shares = new HeapShares(List.of(options), 256 * MIB);
 
     assertThat(shares.maxFollowerBytes()).isEqualTo(16 * MIB);
-    assertThat(shares.maxWaitingBytes(options)).isEqualTo(16 * MIB);
+    assertThat(shares.inFlightBytesOfOne(options)).isEqualTo(16 * MIB);
   }
 
   @Test
@@ -27,7 +27,7 @@ class HeapSharesTest {
     HeapShares shares = new HeapShares(Collections.nCopies(24, options), 256 * MIB);
 
     assertThat(24 * shares.maxFollowerBytes()).isBetween(24 * MIB, 32 * MIB);
-    assertThat(24 * shares.maxWaitingBytes(options)).isBetween(31 * MIB, 32 * MIB);
+    assertThat(24 * shares.inFlightBytesOfOne(options)).isBetween(31 * MIB, 32 * MIB);
   }
 
   @Test
@@ -37,6 +37,6 @@ class HeapSharesTest {
 
     HeapShares shares = new HeapShares(List.of(options, LogOptions.DEFAULT), 256 * MIB);
 
-    assertThat(shares.maxWaitingBytes(options)).isEqualTo((32 + 100) * MIB / 2);
+    assertThat(shares.inFlightBytesOfOne(options)).isEqualTo((32 + 100) * MIB / 2);
   }
 }

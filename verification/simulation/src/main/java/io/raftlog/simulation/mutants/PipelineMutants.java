@@ -38,8 +38,14 @@ public final class PipelineMutants {
                   "a queued request ignores the failure of an earlier write",
                   "the retried result is stored behind a later result",
                   QUEUE,
-                  "pending.write.obstacle();",
+                  "write.obstacle();",
                   "null;"),
+              Mutant.of(
+                  "a reopened producer ignores the failure of an earlier write",
+                  "the retried result is stored behind a later result",
+                  "handles/ReopeningHandle.java",
+                  "return write.obstacle();",
+                  "return null;"),
               Mutant.of(
                   "a write is sent although the previous write of its key has failed",
                   "the retried result is stored behind a later result",

@@ -18,8 +18,8 @@ public final class PlantedRaces {
                   "a producer reads its sequence number before it locks",
                   "two appends get the same sequence number",
                   "handles/ProducerHandle.java",
-                  "RaftLogException rejection = null;",
-                  "RaftLogException rejection = null; long sequence = nextSequence;")
+                  "boolean isFirstToWait;",
+                  "boolean isFirstToWait; long sequence = nextSequence;")
               .and(
                   "handles/ProducerHandle.java",
                   "new OutstandingAppend(nextSequence,",
@@ -93,8 +93,8 @@ public final class PlantedRaces {
               "a flush does not wait for the future of an append",
               "the flush completes before an earlier append",
               "shared/writes/Write.java",
-              "return decided.isDone() && future.isDone();",
-              "return decided.isDone();"),
+              "return phase == Phase.DECIDED && future.isDone();",
+              "return phase == Phase.DECIDED;"),
           race(
               "readersReceiveEveryRecord",
               "a subscription discards the wake-ups that arrive during a delivery",
@@ -120,16 +120,16 @@ public final class PlantedRaces {
               "gateKeepsOrder",
               "the append gate opens before it sends the waiting appends",
               "a later append overtakes them",
-              "support/AppendGate.java",
-              "sendReleased(after::add);",
-              "isOpen = barriers.isEmpty(); sendReleased(after::add);"),
+              "support/GatedCalls.java",
+              "List<Runnable> after = new ArrayList<>();",
+              "List<Runnable> after = new ArrayList<>(); isIdle = true;"),
           race(
               "gateKeepsOrder",
               "the append gate stays open when it queues an append",
               "a later append overtakes the queued append",
-              "support/AppendGate.java",
-              "waitingBytes += bytes;\n      isOpen = false;",
-              "waitingBytes += bytes;"),
+              "support/GatedCalls.java",
+              "isIdle = queue.isEmpty();",
+              "isIdle = true;"),
           race(
               "releasedLeaseHoldsNoMemory",
               "a read lease checks for its release before it joins the budget",

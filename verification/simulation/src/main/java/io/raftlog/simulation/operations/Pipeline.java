@@ -7,9 +7,12 @@ import io.raftlog.Failure;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
 import io.raftlog.Producer;
+import io.raftlog.RaftLog;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.Replica;
 import io.raftlog.internal.shared.writes.CheckedFuture;
+import io.raftlog.internal.shared.writes.ReopeningProducer;
+import io.raftlog.internal.shared.writes.Writes;
 import io.raftlog.simulation.checkers.Violation;
 import io.raftlog.simulation.cluster.SeededRandom;
 import io.raftlog.simulation.cluster.World;
@@ -40,7 +43,13 @@ final class Pipeline {
     REQUEST,
     SEND,
     /** {@link Producer#append}, which a full log rejects. */
-    APPEND
+    APPEND,
+    /** A {@link ReopeningProducer}, as Spring's template uses it. */
+    TEMPLATE;
+
+    boolean needsProducer() {
+      return this == SEND || this == APPEND;
+    }
   }
 
   /** What a handler's call adds to the futures of its writes. */
@@ -65,7 +74,8 @@ final class Pipeline {
     /** The current producer is the last. A node holds its producers only weakly. */
     final List<Producer> producers = new ArrayList<>();
 
-    boolean needsProducer = call != Call.REQUEST;
+    boolean needsProducer = call.needsProducer();
+    @Nullable ReopeningProducer template;
     @Nullable ConsumerFeed feed;
 
     Stage(Instance process) {
@@ -131,7 +141,7 @@ final class Pipeline {
               .thenAccept(stage.producers::add)
               .whenComplete((done, thrown) -> stage.needsProducer = thrown != null);
     }
-    if (stage.feed == null && (call == Call.REQUEST || !stage.producers.isEmpty())) {
+    if (stage.feed == null && (!call.needsProducer() || !stage.producers.isEmpty())) {
       stage.feed = process.log(SOURCE).consumeBatches(name, options, batch -> handle(stage, batch));
     }
   }
@@ -150,7 +160,7 @@ final class Pipeline {
   private void handle(Stage stage, List<LogRecord> records) throws InterruptedException {
     Callback callback = random.pick(callbacks);
     Producer producer =
-        call == Call.REQUEST ? null : stage.producers.get(stage.producers.size() - 1);
+        call.needsProducer() ? stage.producers.get(stage.producers.size() - 1) : null;
     for (LogRecord record : records) {
       if (random.chance(0.1)) {
         stage.process.runtime().deliveries().maybeSleep(random.logUniform(1, 200) * Site.MILLI);
@@ -160,9 +170,11 @@ final class Pipeline {
         Message message =
             key == null ? Message.ofText(result) : Message.ofText(result).withTextKey(key);
         CompletableFuture<?> write =
-            producer == null
-                ? stage.process.events(target).appendRequest(result, message)
-                : produce(stage, producer, message);
+            producer != null
+                ? produce(stage, producer, message)
+                : call == Call.TEMPLATE
+                    ? templateOf(stage).append(List.of(message))
+                    : stage.process.events(target).appendRequest(result, message);
         watch(stage, record, result, write);
         var unused = addCallback(callback, write, result);
       }
@@ -223,6 +235,21 @@ final class Pipeline {
       maybeReplace(stage, producer, e);
       throw e;
     }
+  }
+
+  private ReopeningProducer templateOf(Stage stage) {
+    if (stage.template == null) {
+      RaftLog log = stage.process.log(target);
+      stage.template =
+          ReopeningProducer.on(
+              log,
+              new ReopeningProducer.Settings(
+                  producerId(stage.process),
+                  random.chance(0.5),
+                  Writes.of(log).account(),
+                  failure -> world.counters.add("pipelines.template.failed")));
+    }
+    return stage.template;
   }
 
   private static void maybeReplace(Stage stage, Producer producer, @Nullable Throwable thrown) {

@@ -55,7 +55,12 @@ public final class PipelineScenario {
         List.of(
             new Pipeline(world, site, Pipeline.Call.REQUEST, false, TARGET),
             new Pipeline(world, site, Pipeline.Call.REQUEST, true, TARGET),
-            new Pipeline(world, site, Pipeline.Call.SEND, random.chance(0.5), TARGET),
+            new Pipeline(
+                world,
+                site,
+                random.pick(List.of(Pipeline.Call.SEND, Pipeline.Call.TEMPLATE)),
+                random.chance(0.5),
+                TARGET),
             new Pipeline(world, site, Pipeline.Call.APPEND, random.chance(0.5), NARROW_TARGET));
     site.handlersMayBlock = true;
     site.clientRights = token -> ALL_RIGHTS;

@@ -11,6 +11,7 @@ import io.raftlog.internal.shared.NonBlockingThread;
 import io.raftlog.internal.shared.ThreadSet;
 import io.raftlog.internal.support.AppendGate;
 import io.raftlog.internal.support.Callbacks;
+import io.raftlog.internal.support.GatedCalls;
 import io.raftlog.internal.support.TaskTimer;
 import io.raftlog.internal.support.threads.CallbackQueue;
 import io.raftlog.threads.Race;
@@ -24,13 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Races within single classes, whose schedules are much shorter than those of a node. */
 public final class ClassRaces {
-  private record Limits(
-      String logId,
-      long appendTimeoutNanos,
-      int maxInFlightAppends,
-      long maxWaitingBytes,
-      boolean hasFullDisk)
-      implements AppendGate.Limits {}
+  private record Log(String logId, long appendTimeoutNanos) implements AppendGate.Log {}
 
   /** Never runs a task, so that no retry can hide a lost wake-up. */
   private static final class StoppedTimer implements TaskTimer {
@@ -57,11 +52,8 @@ public final class ClassRaces {
   public static void gateKeepsOrder() throws Exception {
     // A callback that ran inline would send a queued append before the next one could overtake it.
     Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();
-    AppendGate gate =
-        new AppendGate(
-            new Limits("log", 1, 10, 10, false),
-            new StoppedTimer(),
-            Callbacks.onOneThread(callbacks::add));
+    AppendGate gate = new AppendGate(new Log("log", 1), new StoppedTimer());
+    GatedCalls calls = new GatedCalls(gate, Callbacks.onOneThread(callbacks::add));
     CompletableFuture<Void> barrier = new CompletableFuture<>();
     Queue<Integer> sent = new ConcurrentLinkedQueue<>();
     gate.holdUntil(barrier);
@@ -70,7 +62,7 @@ public final class ClassRaces {
         () -> barrier.complete(null),
         () -> {
           for (int append : List.of(1, 2, 3)) {
-            var unused = gate.pass(1, () -> CompletableFuture.completedFuture(sent.add(append)));
+            var unused = calls.pass(() -> CompletableFuture.completedFuture(sent.add(append)));
           }
         });
     while (!callbacks.isEmpty()) {
@@ -78,7 +70,7 @@ public final class ClassRaces {
     }
 
     check(List.copyOf(sent).equals(List.of(1, 2, 3)), "the log received %s", sent);
-    check(gate.isOpen(), "the gate stayed closed");
+    check(calls.isClear(), "the gate stayed closed");
   }
 
   /** A {@link BargingLock} has one holder, even if waits time out just as the holder unlocks. */
