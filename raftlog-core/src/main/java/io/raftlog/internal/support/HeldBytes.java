@@ -7,7 +7,7 @@ package io.raftlog.internal.support;
  */
 public enum HeldBytes {
   /** A member's append of records. */
-  APPEND(512, 1),
+  APPEND(640, 1),
 
   /** A client's append of records. */
   REMOTE_APPEND(1_024, 1),

@@ -51,7 +51,7 @@ final class PendingCallsHeap {
   }
 
   private static void check(List<Kind> kinds, int logs) throws IOException {
-    long share = new HeapFigures().share("Pending calls");
+    long share = new HeapFigures().share("Pending writes");
     for (int bytes : new int[] {20, 10_000}) {
       for (boolean onClient : new boolean[] {false, true}) {
         String what = "%s of %s bytes, onClient=%s".formatted(kinds, bytes, onClient);
