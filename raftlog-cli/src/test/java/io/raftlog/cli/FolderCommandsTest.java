@@ -87,9 +87,11 @@ class FolderCommandsTest {
           case ONE_LOG -> "--log orders --yes";
           case UNDO_TRIMS -> "--log orders --undo-trims --yes";
         };
-    shell.ok("restore " + options, folder, "--at", before, "--dir", data);
+    String output = shell.ok("restore " + options, folder, "--at", before, "--dir", data);
     start();
 
+    assertThat(output.contains("raftlog backup %s --take-over".formatted(folder)))
+        .isEqualTo(kind == Kind.CLUSTER);
     assertThat(request("second", "good")).isEqualTo(1);
     assertThat(node.events("orders").last("third").join().isPresent())
         .isEqualTo(kind == Kind.UNDO_TRIMS);

@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the points and chains of a backup folder. Thread-safe, because it keeps no state.
@@ -39,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * Files with other names, such as those that macOS and Windows leave, are ignored.
  */
 public final class BackupFolder {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupFolder.class);
+
   static final long HOUR_MILLIS = TimeUnit.HOURS.toMillis(1);
 
   /** Matches a node id, but not the suffix that a file manager adds to a copy. */
@@ -193,8 +197,16 @@ public final class BackupFolder {
    * user even if the command runs as root.
    */
   void createSharedDirectories() throws IOException {
-    FolderFiles.createDirectory(repairs);
-    FolderFiles.createDirectory(replaced());
+    for (Path directory : List.of(repairs, replaced())) {
+      FolderFiles.createDirectory(directory);
+      try {
+        FolderFiles.list(directory, Chain.NAME);
+      } catch (AccessDeniedException e) {
+        LOG.warn(
+            "the backup ignores {}, which belongs to another user; give it to the service's user",
+            directory);
+      }
+    }
   }
 
   /** Lists a shared directory, or nothing if another user has created it and owns it. */

@@ -85,7 +85,7 @@ public final class FolderWriter {
     long leftNanos = 2 * ofOwner.toNanos() - now.quietNanos();
     if (leftNanos > 0) {
       throw new IOException(
-          "the backup folder %s was not taken over, because another cluster named \"%s\" wrote to it %s s ago, and may still be running. If that cluster has stopped, retry in %s s; otherwise give this cluster a folder of its own"
+          "the backup folder %s was not taken over, because a cluster named \"%s\" wrote to it %s s ago. If the earlier cluster has stopped, and no other member is already taking the folder over, retry in %s s. If it still runs, give this cluster a folder of its own"
               .formatted(
                   folder.location(),
                   newest.clusterId(),
