@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -272,10 +273,14 @@ public final class BackupSchedule {
         check.periods(),
         seen.map(Turn::newest).map(point -> Instant.ofEpochMilli(point.completeMillis())),
         Duration.ofNanos(member.nowNanos() - seen.map(Turn::pointNanos).orElse(startNanos)),
-        Optional.ofNullable(runFailure)
-            .or(() -> member.hasData() ? Optional.empty() : guard.obstacle())
-            .or(() -> Optional.ofNullable(checkFailure))
-            .or(() -> Optional.ofNullable(pruningFailure)));
+        failure());
+  }
+
+  private Optional<String> failure() {
+    if (runFailure == null && guard.hasPoints() && !member.hasData()) {
+      return Optional.of("it has restore points, but this member has no data");
+    }
+    return Stream.of(runFailure, checkFailure, pruningFailure).filter(Objects::nonNull).findFirst();
   }
 
   public void stop() {

@@ -33,6 +33,11 @@ final class BootstrapGuard {
     }
   }
 
+  /** Whether the last successful look found a point of the cluster's name. */
+  boolean hasPoints() {
+    return hasPoints;
+  }
+
   /** Says why a member without data must only join an existing cluster. */
   Optional<String> obstacle() {
     String location = ownership.folder().location();

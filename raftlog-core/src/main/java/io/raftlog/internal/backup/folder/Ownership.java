@@ -65,7 +65,7 @@ record Ownership(BackupFolder folder, RunningBackup.Member member) {
   /** Returns the failure for a point that {@link #isOwn} rejects. */
   IOException foreign() {
     return new IOException(
-        "another cluster named \"%s\" wrote its newest restore point. If this cluster replaces that cluster, as after a restore, run `raftlog backup %s --take-over` or ClusterBackup.takeOver; otherwise give this cluster a folder of its own"
+        "another cluster named \"%s\" wrote its newest restore point. If this cluster is its restored successor, run `raftlog backup %s --take-over` or ClusterBackup.takeOver. If this cluster has started on empty disks by accident, restore it first. Otherwise give it a folder of its own"
             .formatted(member.clusterId(), folder.location()));
   }
 

@@ -387,7 +387,7 @@ class BackupScheduleTest {
 
     run(20, member);
     assertThat(member.bootstrapObstacle().orElseThrow()).contains("raftlog restore " + path);
-    assertThat(failure(member)).contains("raftlog restore");
+    assertThat(failure(member)).contains("has no data");
     empty();
     Files.delete(path);
     run(40, member);
