@@ -64,11 +64,15 @@ final class Containers {
     return processes.start(name, command, environment);
   }
 
-  /** Returns a volume's folder, which the next pod with the same name gets too. */
+  /** Returns a volume's folder. Pods that name the same claim share its folder. */
   private Path prepareVolume(JsonNode pod, String name) throws IOException, InterruptedException {
     Path folder =
         Files.createDirectories(directory.resolve(pod.at("/metadata/name").asText()).resolve(name));
     for (JsonNode volume : pod.at("/spec/volumes")) {
+      if (volume.path("name").asText().equals(name) && volume.has("persistentVolumeClaim")) {
+        String claim = volume.at("/persistentVolumeClaim/claimName").asText();
+        return Files.createDirectories(directory.resolve(claim));
+      }
       if (volume.path("name").asText().equals(name) && volume.has("secret")) {
         JsonNode secret =
             plane.call("GET", "/secrets/" + volume.at("/secret/secretName").asText(), "");
