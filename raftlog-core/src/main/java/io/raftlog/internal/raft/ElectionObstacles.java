@@ -15,7 +15,7 @@ import java.util.Map;
 public record ElectionObstacles(Map<NodeId, Cause> causes, List<NodeId> absentVoters) {
   public static final ElectionObstacles NONE = new ElectionObstacles(Map.of(), List.of());
 
-  /** Why a running member cannot help to elect a leader. */
+  /** Why a member cannot help to elect a leader. */
   public enum Cause {
     /** Its storage is an {@linkplain OlderCopyCheck older copy}. */
     OLDER_COPY,
@@ -23,6 +23,10 @@ public record ElectionObstacles(Map<NodeId, Cause> causes, List<NodeId> absentVo
     NO_VOTE,
     /** Its log was bootstrapped separately. */
     FOREIGN_FORMATION,
+    /** This replica is restored and not bootstrapped, and the member has not shown the same log. */
+    NOT_RESTORED,
+    /** Its log is restored and not bootstrapped, whereas this replica's log was not restored. */
+    RESTORED,
     /** Its committed entries differ from this replica's. */
     OTHER_HISTORY
   }

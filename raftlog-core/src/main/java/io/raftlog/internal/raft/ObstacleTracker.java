@@ -4,6 +4,7 @@ import io.raftlog.NodeId;
 import io.raftlog.internal.format.message.Envelope;
 import io.raftlog.internal.raft.Effects.Notice;
 import io.raftlog.internal.raft.ElectionObstacles.Cause;
+import io.raftlog.internal.raft.state.HardState;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,9 +37,10 @@ final class ObstacleTracker {
     present = new TreeSet<>();
   }
 
-  void onForeignMessage(NodeId peer) {
-    state.outbox.notice(Notice.Kind.FOREIGN_FORMATION, peer);
-    record(peer, Cause.FOREIGN_FORMATION);
+  void onForeignMessage(Envelope message) {
+    state.outbox.notice(Notice.Kind.FOREIGN_FORMATION, message.from());
+    boolean isRestored = HardState.isUnusedImport(message.formation());
+    record(message.from(), isRestored ? Cause.RESTORED : Cause.FOREIGN_FORMATION);
   }
 
   void onOtherHistory(NodeId peer) {
@@ -61,6 +63,7 @@ final class ObstacleTracker {
   void onRequest(Envelope request) {
     present.add(request.from());
     causes.remove(request.from(), Cause.FOREIGN_FORMATION);
+    causes.remove(request.from(), Cause.RESTORED);
   }
 
   /** Handles a response to a pre-vote or vote request. */
@@ -113,6 +116,11 @@ final class ObstacleTracker {
       return ElectionObstacles.NONE;
     }
     Map<NodeId, Cause> all = new TreeMap<>(causes);
+    if (state.hardState().isUnusedImport()) {
+      // A member with another log counts as silent, because its messages are dropped.
+      all.replaceAll((peer, cause) -> cause == Cause.RESTORED ? Cause.NOT_RESTORED : cause);
+      silentVoters().forEach(peer -> all.put(peer, Cause.NOT_RESTORED));
+    }
     if (state.copyCheck.isOlderCopy()) {
       all.put(state.config.self(), Cause.OLDER_COPY);
     }

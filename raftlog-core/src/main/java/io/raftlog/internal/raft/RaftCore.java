@@ -123,7 +123,7 @@ public final class RaftCore {
    */
   public void receive(Envelope envelope, long nowNanos) {
     if (state.cluster.isForeign(envelope)) {
-      state.obstacles.onForeignMessage(envelope.from());
+      state.obstacles.onForeignMessage(envelope);
       return;
     }
     if (!state.cluster.admits(envelope)) {

@@ -36,7 +36,12 @@ public record HardState(long term, @Nullable NodeId votedFor, UUID formation) {
 
   /** Whether the log was imported, and has not been bootstrapped since. */
   public boolean isUnusedImport() {
-    return !isBootstrapped() && !formation.equals(EMPTY.formation());
+    return isUnusedImport(formation);
+  }
+
+  /** Whether a formation id belongs to an imported log that has not been bootstrapped. */
+  public static boolean isUnusedImport(UUID formation) {
+    return !Envelope.isBootstrapped(formation) && !formation.equals(EMPTY.formation());
   }
 
   public boolean isBootstrapped() {
