@@ -4,6 +4,7 @@ import io.raftlog.NodeId;
 import io.raftlog.admin.internal.protocol.Words;
 import io.raftlog.internal.backup.LogReplacement;
 import io.raftlog.internal.backup.restore.RestoreTime;
+import io.raftlog.internal.replica.port.FeatureLevels;
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Previews and runs {@code restore --log}. */
 record LogRestore(String log, NewMember member, Terminal terminal) {
+  private static final String AFTER_UNDO =
+      "First correct any retention in the builder that would trim these records again. Consumer groups and outboxes continue where they were. If a group has skipped the trimmed records, rewind it, or call Database.rebuild if it is transactional.";
+  private static final String AFTER_RESTORE =
+      "Transactional consumers and outboxes wait until you follow \"After a log restore\" in docs/operate/database-restore.md.";
+
   /** A consumer group of another log, with its committed offset at the restored time. */
   record Group(String log, String group, long offset) {}
 
@@ -47,6 +53,11 @@ record LogRestore(String log, NewMember member, Terminal terminal) {
                   offsets.forEach((name, offset) -> groups.add(new Group(other, name, offset))));
     }
     print(contents, time, groups);
+    if (replacement.recordsUnchangedEnd()) {
+      terminal.text(
+          "The log has a transactional consumer or an outbox, so this raises its feature level to %s. If a member runs an earlier release than this command, use that release's command instead."
+              .formatted(FeatureLevels.EARLIER_FORMATIONS));
+    }
     if (!yes) {
       terminal.data(new Report(contents, effect.droppedRecords(), groups, false, null));
     }
@@ -64,12 +75,8 @@ record LogRestore(String log, NewMember member, Terminal terminal) {
           "The backup folder has the dropped records; `raftlog read --backup` prints them, with --at and the LAST-POINT that `raftlog verify` shows for the replaced log.");
     }
     terminal.text("Do the same for every member, and compare the checksums. Then start them all.");
-    terminal.text(
-        undoTrims
-            ? "First correct any retention in the builder that would trim these records again."
-            : NewMember.OFFSET_WARNING);
-    terminal.text(
-        "Clients treat it as a different log: restart the consumers of clients, and move the offsets of raftlog-jdbc's consumers and outboxes, which wait until then.");
+    terminal.text(undoTrims ? AFTER_UNDO : NewMember.OFFSET_WARNING + " " + AFTER_RESTORE);
+    terminal.text("Restart the log's clients, because they treat it as a different log.");
   }
 
   private void print(StoredLogs.Summary contents, @Nullable RestoreTime time, List<Group> groups) {
@@ -82,7 +89,7 @@ record LogRestore(String log, NewMember member, Terminal terminal) {
     }
     if (!groups.isEmpty()) {
       terminal.text(
-          "If one of these groups appends to %s, rewind it to the listed offset after the start:"
+          "If one of these groups appends to %s, pause it before you stop the members. After the start, rewind it to the listed offset, and then resume it:"
               .formatted(log));
       terminal.table(
           "LOG GROUP OFFSET",

@@ -26,10 +26,14 @@ public final class MoveTo {
 
   private static final String USAGE =
       """
-      Usage: java -cp CLASSPATH io.raftlog.jdbc.MoveTo LOG NAME OFFSET [--yes]
+      Usage: java -cp CLASSPATH io.raftlog.jdbc.MoveTo LOG NAME OFFSET [--force] [--yes]
 
       Sets the offset of the consumer group or outbox NAME in both the database and the log.
       Without --yes, it only prints what it would do.
+
+      After a restore of the log, it refuses a move that contradicts the database's offsets.
+      With --force, the group applies all records from OFFSET on, even if it has applied them
+      before, and also the earlier records that the database lacks.
 
       It reads its settings from the environment, because other users can see a command line:
         RAFTLOG_CLUSTER            the cluster's name
@@ -48,7 +52,8 @@ public final class MoveTo {
    * Runs the command. It exits with 0 after a move, with 1 after a failure, and with 2 if the
    * arguments are malformed or lack {@code --yes}.
    *
-   * @param args the log, the name of the consumer group or outbox, the offset, and {@code --yes}
+   * @param args the log, the name of the consumer group or outbox, the offset, {@code --yes}, and
+   *     optionally {@code --force} for {@link Database#forceMoveTo}
    * @throws InterruptedException if the thread is interrupted while it waits for the log
    */
   public static void main(String[] args) throws InterruptedException {
@@ -60,6 +65,7 @@ public final class MoveTo {
       throws InterruptedException {
     List<String> words = new ArrayList<>(args);
     boolean isConfirmed = words.remove("--yes");
+    boolean isForced = words.remove("--force");
     if (words.contains("--help") || words.contains("-h")) {
       out.print(USAGE);
       return DONE;
@@ -76,13 +82,13 @@ public final class MoveTo {
       try (RaftLogClient client = settings.startClient()) {
         RaftLog log = client.log(words.get(0));
         long offset = Long.parseLong(words.get(2));
-        out.println(Moves.preview(connections, log, words.get(1), offset));
+        out.println(Moves.preview(connections, log, words.get(1), offset, isForced));
         if (!isConfirmed) {
           out.println("Nothing was changed. Add --yes to move the offset.");
           return NOT_STARTED;
         }
         out.println(
-            Moves.move(connections, log, words.get(1), "", offset)
+            Moves.move(connections, log, words.get(1), "", offset, isForced)
                 ? "The offset was moved."
                 : "The offset was moved, but the group may still be paused. To continue, run `raftlog subscriptions resume`.");
         return DONE;

@@ -217,10 +217,15 @@ abstract class DatabaseFixture {
     long end = cluster.await(log.endOffset(Consistency.LINEARIZABLE));
     cluster.awaitAsserted(
         () ->
-            assertThat(cluster.log().subscriptions())
+            assertThat(memberLog().subscriptions())
                 .as("%s", log.consumers())
                 .anyMatch(group -> group.name().equals("billing") && group.position() == end));
     assertThat(query("SELECT item FROM bills")).containsExactlyInAnyOrder(items);
+  }
+
+  /** Returns the log on a member, even if the test uses a client. */
+  RaftLog memberLog() {
+    return cluster.log();
   }
 
   /** Waits for a problem that is not the record's fault, and blocks the consumer if it lasts. */

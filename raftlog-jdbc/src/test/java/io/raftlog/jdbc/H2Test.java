@@ -32,6 +32,21 @@ class H2Test {
   @Nested
   @Tag("slow")
   @Execution(ExecutionMode.CONCURRENT)
+  class LogRestores extends LogRestoreContract {
+    @Override
+    String createDatabase() {
+      return newUrl();
+    }
+
+    @Override
+    String createOtherDatabase() {
+      return newUrl();
+    }
+  }
+
+  @Nested
+  @Tag("slow")
+  @Execution(ExecutionMode.CONCURRENT)
   class MoveCommand extends MoveToContract {
     @Override
     String createDatabase() {

@@ -62,6 +62,21 @@ abstract class MoveToContract extends DatabaseFixture {
   }
 
   @Test
+  void shouldSkipNoRecordWithTheForceOption() throws Exception {
+    startServedLog();
+    append("a");
+    ConsumerFeed feed = startBilling(QUICK);
+    cluster.await(feed.caughtUp());
+    stopBilling(feed);
+    append("b");
+
+    assertThat(run(0, "orders", "billing", "2", "--force", "--yes")).contains("from offset 1 on");
+
+    cluster.await(startBilling(QUICK).caughtUp());
+    assertThat(query("SELECT item FROM bills")).containsExactlyInAnyOrder("a", "b");
+  }
+
+  @Test
   void shouldReportEachUsageErrorWithoutPrintingAPassword() throws Exception {
     assertThat(run(2, "orders", "billing", "--password=secret"))
         .contains("JDBC_PASSWORD")

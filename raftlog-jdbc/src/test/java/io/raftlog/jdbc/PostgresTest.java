@@ -80,6 +80,19 @@ class PostgresTest {
   }
 
   @Nested
+  class LogRestores extends LogRestoreContract {
+    @Override
+    String createDatabase() throws SQLException {
+      return newUrl();
+    }
+
+    @Override
+    String createOtherDatabase() throws SQLException {
+      return otherUrl(admin.getSchema());
+    }
+  }
+
+  @Nested
   class MoveCommand extends MoveToContract {
     @Override
     String createDatabase() throws SQLException {

@@ -9,11 +9,13 @@ import io.raftlog.internal.replica.log.Checkpoint;
 import io.raftlog.internal.replica.log.LogEntry;
 import io.raftlog.internal.replica.log.Mark;
 import io.raftlog.internal.replica.log.SparseIndex;
+import io.raftlog.internal.replica.tables.EarlierFormations;
 import io.raftlog.internal.shared.subscriptions.SubscriptionKind;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -127,6 +129,10 @@ public final class AssembledLog {
   /**
    * Ends the log at {@code lastIndex} with its committed offsets there, but with the start offset
    * of the captured index and the stored retention of {@code cutIndex}.
+   *
+   * <p>If a database stores offsets of the log, the checkpoint records that they stay valid. Other
+   * logs avoid that record's feature level. The checksum covers the record, so a member that was
+   * restored without it gets another origin, and cannot join.
    */
   public static AssembledLog untrimmed(Input input, long cutIndex, long lastIndex)
       throws IOException {
@@ -137,6 +143,10 @@ public final class AssembledLog {
       TrimState then = at.tables().trim().startingAt(0);
       at = input.advance(at, lastIndex, entry -> {});
       at.tables().setTrim(new TrimState(startOffset, then.revision(), then.retention()));
+      if (at.tables().positions().hasExternalOffsets()) {
+        EarlierFormations.End end = new EarlierFormations.End(at.endOffset(), true);
+        at.tables().addEarlierFormation(UUID.fromString(input.formation()), end, lastIndex);
+      }
       return new AssembledLog(input, at, cutIndex);
     }
   }

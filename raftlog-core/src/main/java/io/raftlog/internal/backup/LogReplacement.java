@@ -16,6 +16,7 @@ import io.raftlog.spi.StoredState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -108,6 +109,19 @@ public final class LogReplacement {
               .formatted(file, replacement.contents.logId(), logId));
     }
     return replacement;
+  }
+
+  /** Whether this undoes trims, and records that the offsets in databases stay valid. */
+  public boolean recordsUnchangedEnd() {
+    return undoesTrims
+        && input != null
+        && input
+            .checkpoint()
+            .tables()
+            .positions()
+            .earlierFormations()
+            .endOf(UUID.fromString(input.formation()))
+            .isPresent();
   }
 
   /**
@@ -206,7 +220,7 @@ public final class LogReplacement {
         throw new IOException("the storage cannot delete logs; restore into an empty storage");
       }
       LogStorage empty = node.openLog(storageId, waiter);
-      source.read("restore", reader -> new LogImport(reader, empty, waiter).run(0, tables -> {}));
+      source.read("restore", reader -> store(new LogImport(reader, empty, waiter)));
       catalog.markReplacement(null);
       LOG.warn(
           "node={} log={} was replaced. Do the same for every member, then start them all. endOffset={} droppedRecords={} saved={} checksum={}",
@@ -221,6 +235,10 @@ public final class LogReplacement {
     } catch (StorageException e) {
       throw LogImport.failure(e);
     }
+  }
+
+  private LogBackup store(LogImport log) throws IOException {
+    return undoesTrims ? log.runKeepingOffsets() : log.run(0, tables -> {});
   }
 
   private Path save(NodeStorage node, LogStorage old, String nodeId) throws IOException {

@@ -13,6 +13,7 @@ import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+import org.springframework.lang.Nullable;
 
 /**
  * Serves {@code POST /actuator/raftlogmove}, which calls {@link Database#moveTo}. A move can skip
@@ -45,16 +46,21 @@ public final class RaftLogMoveEndpoint {
    * @param log the log's name
    * @param name the name of the consumer group or outbox
    * @param offset a retained offset, or the end of the log
+   * @param force true to call {@link Database#forceMoveTo}; optional. Spring Boot 3 recognizes only
+   *     Spring's own annotation on an optional parameter
    * @return the arguments, {@code paused} (whether the group must still be resumed) and a {@code
-   *     note} with status 200; or the field {@code error}, with status 400 for an invalid argument,
-   *     and 503 if the database or the log has failed
+   *     note} with status 200; or the field {@code error}, with status 400 for an invalid argument
+   *     or a refused move, and 503 if the database or the log has failed
    * @throws InterruptedException if the thread is interrupted while it waits for the log
    */
   @WriteOperation
-  public WebEndpointResponse<Map<String, Object>> move(String log, String name, long offset)
-      throws InterruptedException {
+  public WebEndpointResponse<Map<String, Object>> move(
+      String log, String name, long offset, @Nullable Boolean force) throws InterruptedException {
     try {
-      boolean isPaused = !database.get().moveTo(node.log(log), name, offset);
+      boolean isPaused =
+          Boolean.TRUE.equals(force)
+              ? !database.get().forceMoveTo(node.log(log), name, offset)
+              : !database.get().moveTo(node.log(log), name, offset);
       LOG.info(
           "node={} log={} name={} was moved to offset {} through Actuator",
           node.id(),

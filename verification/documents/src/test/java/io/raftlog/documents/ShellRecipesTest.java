@@ -122,9 +122,9 @@ class ShellRecipesTest {
 
   /** Orders 1 to 3 are uncommitted in the backup, and the restore loses orders 4 and 5. */
   @ParameterizedTest
-  @CsvSource({"0, '', 1, 0123", "01, '', 2, 0123", "0135, 2, 4, 01235"})
+  @CsvSource({"0, 1, 0123", "01, 2, 0123", "0135, 4, 01235"})
   void shouldBillOnceIfTheDatabaseLacksSomeRestoredRecords(
-      String applied, String gaps, long offset, String expected) throws Exception {
+      String applied, long offset, String expected) throws Exception {
     JdbcDataSource source = new JdbcDataSource();
     source.setURL("jdbc:h2:" + folder.resolve("shop"));
     try (Connection connection = source.getConnection()) {
@@ -156,10 +156,7 @@ class ShellRecipesTest {
       log.appendMessages("new-shop", 0, List.of(message(6), message(7))).join();
 
       assertThat(listUncommitted(backup)).contains(ids("123")).doesNotContain("order-6");
-      for (String id : ids(gaps)) {
-        insertBill(connection, id);
-      }
-      db.moveTo(log, "billing", offset);
+      db.forceMoveTo(log, "billing", offset);
       bill(db, log, SLICED);
 
       assertThat(bills(connection)).isEqualTo(ids(expected + "67"));

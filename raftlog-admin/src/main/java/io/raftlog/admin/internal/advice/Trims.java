@@ -63,7 +63,7 @@ final class Trims {
     return Finding.ofGroup(log.log(), group.name(), text)
         .withKind(Finding.Kind.TRIMMED)
         .withCommandAdvice(
-            "To accept the loss and continue, run `%s`. If the group is retired, run `%s`"
+            "If a backup folder has the records, undo the trim first; see docs/operate/restore.md. To accept the loss and continue, run `%s`. If the group is retired, run `%s`"
                 .formatted(
                     SuggestedCommand.of(
                         "subscriptions skip --yes", log.log(), group.name(), group.position()),

@@ -54,6 +54,12 @@ public enum SubscriptionKind {
   /** Shows that consumers write dead letters to the log. */
   DEAD_LETTERS(Role.LOG_MARK, "dead-letters", ""),
 
+  /** Stores the offset before which a restored log has the records of an earlier formation. */
+  EARLIER_END(Role.LOG_MARK, "formation:", Parts.FORMATION),
+
+  /** Replaces {@link #EARLIER_END} if the restores since that formation have only undone trims. */
+  UNCHANGED_END(Role.LOG_MARK, "formation:", Parts.FORMATION + ":unchanged"),
+
   /** Exists while a group is paused. */
   PAUSE(Role.GROUP_MARK, "mark:", Parts.GROUP_KEY + "paused"),
 
@@ -79,6 +85,7 @@ public enum SubscriptionKind {
     static final String SOURCE = "(?<log>[^@/][^/]*)/(?<group>.+)";
     static final String OFFSET = "(?<offset>[0-9]{1,18})/";
     static final String GROUP_KEY = "(?<key>[^:]*):";
+    static final String FORMATION = "(?<formation>[0-9a-f-]{36})";
     static final String SLICE = "(?<count>[0-9]+):(?<index>[0-9]+)";
   }
 

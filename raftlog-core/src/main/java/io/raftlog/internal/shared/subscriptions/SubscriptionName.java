@@ -3,6 +3,7 @@ package io.raftlog.internal.shared.subscriptions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,11 @@ public final class SubscriptionName {
   /** {@return the offset of the one dead letter that is reserved or replayed} */
   public long offset() {
     return Long.parseLong(part("offset"));
+  }
+
+  /** {@return the id of the earlier formation whose end is stored} */
+  public UUID formation() {
+    return UUID.fromString(part("formation"));
   }
 
   /** {@return the text that identifies the group of a mark} */

@@ -1,5 +1,6 @@
 package io.raftlog.internal.replica.log;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,6 +8,8 @@ import io.raftlog.Retention;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.format.entry.TrimState;
 import io.raftlog.internal.replica.port.FeatureLevels;
+import io.raftlog.internal.replica.tables.EarlierFormations;
+import io.raftlog.internal.replica.tables.EarlierFormations.End;
 import io.raftlog.internal.replica.tables.Subscribed;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -88,6 +91,35 @@ class CheckpointGoldenTest {
     assertThat(read.tables().usedLevel()).isEqualTo(16);
     assertThat(read.tables().versionBases().versionAt(11)).isEqualTo(12);
     assertThat(read.tables().versionBases().versionAt(12)).isEqualTo(700_013);
+    assertThat(read.encode()).isEqualTo(bytes);
+  }
+
+  @Test
+  void shouldReadAndWriteTheEndsOfEarlierFormations() {
+    ByteBuffer bytes = ByteBuffer.allocate(512).putInt(0).put((byte) 4).put((byte) 18);
+    bytes.put((byte) 3).putLong(9).putLong(20).putLong(1_000).putLong(2_000).putLong(0);
+    bytes.put(new byte[41]); // no trim
+    bytes.putLong(0).put((byte) 0).putInt(2).put(new byte[32]); // marks, not measured yet
+    bytes.putLong(9).putLong(20).putLong(0).putLong(2_000);
+    bytes.put((byte) 0).putInt(2); // time steps, and the number of positions
+    bytes.put((byte) 47).put((byte) 0xff);
+    bytes.put("formation:00000000-0000-0001-0000-000000000002".getBytes(US_ASCII));
+    bytes.putLong(4).putLong(12).putLong(Long.MAX_VALUE);
+    bytes.put((byte) 57).put((byte) 0xff);
+    bytes.put("formation:00000000-0000-0003-0000-000000000004:unchanged".getBytes(US_ASCII));
+    bytes.putLong(9).putLong(20).putLong(Long.MAX_VALUE);
+    bytes.put(new byte[2]); // no stores
+    bytes.put((byte) 1).putInt(100).putLong(5_000).putLong(2_000).putInt(0); // producers
+    bytes.flip().putInt(0, Checkpoint.crc(bytes));
+
+    Checkpoint read = Checkpoint.decode(bytes);
+
+    EarlierFormations formations = read.tables().positions().earlierFormations();
+    assertThat(formations.endOf(new UUID(1, 2))).contains(new End(12, false));
+    assertThat(formations.endOf(new UUID(3, 4))).contains(new End(20, true));
+    read.tables().positions().ids().forEach(read.tables().positions()::drop);
+    read.tables().addEarlierFormation(new UUID(1, 2), new End(12, false), 4);
+    read.tables().addEarlierFormation(new UUID(3, 4), new End(20, true), 9);
     assertThat(read.encode()).isEqualTo(bytes);
   }
 

@@ -7,6 +7,7 @@ import io.raftlog.internal.format.entry.ProducerId;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.shared.subscriptions.SubscriptionKind;
 import io.raftlog.internal.shared.subscriptions.SubscriptionName;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,6 +50,8 @@ class SubscriptionKindsTest {
           ~seeks                     | SEEKS             | false | false  | true          | false
           ~decisions                 | DECISIONS         | false | false  | false         | true
           ~dead-letters              | DEAD_LETTERS      | false | false  | true          | true
+          ~formation:ID              | EARLIER_END       | false | false  | true          | false
+          ~formation:ID:unchanged    | UNCHANGED_END     | false | false  | true          | false
           ~mark:key:paused           | PAUSE             | false | false  | true          | false
           ~mark:key:4:1              | EARLIER_PROGRESS  | false | false  | true          | false
           ~mark:key:4:1:confirmed    | EARLIER_CONFIRMED | false | false  | true          | false
@@ -61,7 +64,7 @@ class SubscriptionKindsTest {
       boolean isReader,
       boolean holdsRecords,
       boolean isLimited) {
-    SubscriptionId id = id(name);
+    SubscriptionId id = id(name.replace("ID", new UUID(1, 2).toString()));
     table.apply(new ControlRun.Claim(id, 0, 1, 5), 1);
 
     assertThat(id.kind()).isEqualTo(kind);

@@ -311,7 +311,7 @@ class ExactlyOnceIT {
     assertThat(shop.isOutboxEmpty()).isFalse();
     assertThat(shop.invoices()).hasSize(invoiced);
     shop.database().moveTo(shop.log(), Deployment.OUTBOX, 0);
-    shop.database().moveTo(shop.log(), Deployment.GROUP, restoredEnd);
+    shop.database().forceMoveTo(shop.log(), Deployment.GROUP, restoredEnd);
 
     shop.verify();
   }
