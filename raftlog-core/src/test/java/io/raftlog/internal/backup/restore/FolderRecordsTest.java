@@ -123,7 +123,8 @@ class FolderRecordsTest {
     Chain ended = log.chain();
     Path first = ended.parts().get(0).path();
     log.killMerge();
-    log.at(40).restore(3, 4).point();
+    log.at(35).noOp().point();
+    log.at(40).restore(3, 5).point();
     log.at(50).point();
     log.prunePoints();
     Files.delete(first);
@@ -149,16 +150,23 @@ class FolderRecordsTest {
   }
 
   @Test
-  void shouldNotSkipRecordsBecauseOfAWrongClock() throws IOException {
-    log.at(100).append("before a slow clock").point();
+  void shouldNotSkipTheRecordsBeforeASlowClock() throws IOException {
+    log.at(100).append("wanted").point();
     log.at(200).setClock(-1_000).noOp().point();
     log.setClock(200).noOp().point();
+    log.at(300).noOp().point();
+
+    assertThat(read(null, minute(90), minute(110))).containsExactly("wanted");
+  }
+
+  @Test
+  void shouldNotSkipTheRecordsAfterAFastClock() throws IOException {
+    log.at(100).noOp().point();
     log.setClock(5_000).noOp().point();
-    log.setClock(200).at(300).append("after a fast clock").point();
+    log.setClock(100).at(300).append("wanted").point();
     log.at(400).noOp().point();
 
-    assertThat(read(null, minute(90), minute(110))).containsExactly("before a slow clock");
-    assertThat(read(null, minute(290), minute(310))).containsExactly("after a fast clock");
+    assertThat(read(null, minute(290), minute(310))).containsExactly("wanted");
   }
 
   @Test
