@@ -40,7 +40,7 @@ public final class RecoveryMutants {
           Mutant.of(
                   "a queued write keeps its deadline when it is sent",
                   "each write of a backlog takes effect, fails and is retried",
-                  "remote/client/LogChannel.java",
+                  "remote/client/CallTimeouts.java",
                   "isRead ? call.calledNanos : call.sentNanos - call.outageNanos",
                   "call.calledNanos")
               .andRecoversUnderLoad(),
