@@ -176,12 +176,15 @@ public final class RaftLogClient implements RaftLogs {
    * Returns whether this client is connected to a member that can serve every log requested with
    * {@link #log}. Logs that do not exist, or on which the client has no permission, are ignored.
    *
+   * <p>Calls only wait during a failover or an election, so a client that was ready stays ready for
+   * 10 seconds without such a member, or for a log's {@code appendTimeout} if that is shorter. It
+   * becomes unready immediately if it is closed, or if the members reject its token.
+   *
    * <p>A stopped or stalled state machine makes the client unready only if the client has sent it a
    * command or query, and uses no other log that is working.
    *
    * <p>If a consumer has ended because its log was restored or created again, the client is unready
-   * until you call {@code consume} again or close that consumer's feed. A client stays ready while
-   * it moves to another member to balance the load.
+   * until you call {@code consume} again or close that consumer's feed.
    *
    * @return whether it is ready
    */
@@ -193,7 +196,8 @@ public final class RaftLogClient implements RaftLogs {
   /**
    * {@inheritDoc}
    *
-   * <p>A client waits for the logs that were requested with {@link #log} so far.
+   * <p>A client waits for the logs that were requested with {@link #log} so far, until a member
+   * serves them. Unlike {@link #isReady}, this method also waits for the end of a failover.
    */
   @Override
   public void awaitReady(Duration timeout) throws InterruptedException, TimeoutException {

@@ -197,7 +197,7 @@ class ClientSharedRequestsTest {
   /** Makes the appends while the client is disconnected, so that they are sent together. */
   private <T> T inOneRequest(Supplier<T> appends) {
     cluster.stopServing("n1");
-    await().atMost(SOON).until(() -> !client.isReady());
+    await().atMost(SOON).until(() -> client.member().isEmpty());
     T result = appends.get();
     cluster.serve("n1");
     return result;

@@ -35,7 +35,6 @@ final class Handover {
 
   private final MemberLink link;
   private @Nullable Plan plan;
-  private @Nullable Long rebalancedNanos;
 
   Handover(MemberLink link) {
     this.link = link;
@@ -44,15 +43,6 @@ final class Handover {
   /** Whether new calls must wait for the next member. */
   boolean isActive() {
     return plan != null;
-  }
-
-  /**
-   * Whether the client has just switched between two healthy members to balance their load. The
-   * brief interruption must not fail a readiness probe.
-   */
-  boolean hasJustRebalanced() {
-    return rebalancedNanos != null
-        && link.nowNanos() - rebalancedNanos < Cause.REBALANCE.timeoutNanos;
   }
 
   void onMemberClosing() {
@@ -104,7 +94,6 @@ final class Handover {
         || link.logs.active().stream()
             .filter(log -> current.cause() != Cause.FAILURE || log.problem().isEmpty())
             .noneMatch(LogChannel::awaitsOutcome)) {
-      rebalancedNanos = current.cause() == Cause.REBALANCE ? link.nowNanos() : null;
       current.disconnect().run();
     }
   }
