@@ -1,5 +1,6 @@
 package io.raftlog;
 
+import java.util.concurrent.TimeoutException;
 import static io.raftlog.ElasticCluster.soon;
 import static io.raftlog.Pipeline.AUDIT;
 import static io.raftlog.Pipeline.FAILED;
@@ -422,6 +423,44 @@ class HandlerWritesContractTest {
 
     pipeline.awaitCommitted();
     assertThat(pipeline.texts(INVOICES)).containsExactly("0", "0", "1");
+    assertThat(pipeline.texts(FAILED)).isEmpty();
+  }
+
+  @Test
+  void shouldUseAnAttemptForAnotherServicesTimeoutThatTheHandlerReports() {
+    Producer audit = producer(AUDIT);
+    pipeline.order(1, offset -> "key");
+
+    pipeline.consume(
+        STRICT,
+        order -> {
+          var unused = audit.send(Message.ofText("the warehouse is slow"));
+          throw new TimeoutException();
+        });
+
+    pipeline.awaitCommitted();
+    assertThat(pipeline.texts(FAILED)).containsExactly("0");
+  }
+
+  @Test
+  void shouldUseNoAttemptIfAnUnseenShortWaitTimesOutDuringAnOutage() {
+    Producer invoices = producer(INVOICES);
+    pipeline.order(1, offset -> "key");
+    pipeline.disk(INVOICES).hang();
+
+    ConsumerFeed feed =
+        pipeline.consume(
+            STRICT,
+            order -> {
+              CompletableFuture<?> sent = invoices.send(Message.ofText(order.text()));
+              if (calls.getAndIncrement() == 0) {
+                CompletableFuture.allOf(sent).get(1, MILLISECONDS);
+              }
+            });
+    awaitProblem(feed, "log invoices");
+    pipeline.disk(INVOICES).resume();
+
+    pipeline.awaitCommitted();
     assertThat(pipeline.texts(FAILED)).isEmpty();
   }
 

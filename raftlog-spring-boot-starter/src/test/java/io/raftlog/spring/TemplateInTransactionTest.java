@@ -1,5 +1,8 @@
 package io.raftlog.spring;
 
+import io.raftlog.RaftLogClient;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import static io.raftlog.spring.Application.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -243,5 +246,114 @@ class TemplateInTransactionTest {
     cluster.awaitAsserted(() -> assertThat(database.items()).containsExactly("after", "z"));
     assertThat(texts(cluster.records("billed"))).containsExactly("z");
     assertThat(texts(cluster.records("dead"))).containsExactly("before");
+  }
+
+  class Plain {
+    @RaftLogListener(log = "test", subscription = "s", deadLetterLog = "dead", attempts = 1)
+    public void take(String item) {
+      listener.accept(item);
+    }
+  }
+
+  /** Appends through the log, which no guard rejects. The append fails only for the item "bad". */
+  private CompletableFuture<Long> request(String item) {
+    String id = item.equals("bad") ? "used" : item;
+    return cluster.leader().events("billed").appendRequest(id, Message.ofText(item));
+  }
+
+  private void assertOnlyTheGoodItemCommits(Object bean, Consumer<String> work) {
+    cluster.await(request("used"));
+
+    startListener(bean, work, "bad", "good");
+
+    cluster.awaitAsserted(() -> assertThat(database.items()).contains("good"));
+    assertThat(database.items()).containsExactly("good");
+    assertThat(texts(cluster.records("dead"))).containsExactly("bad");
+  }
+
+  @Test
+  void shouldRollBackADeclaredTransactionIfItsAppendFails() {
+    assertOnlyTheGoodItemCommits(
+        new Annotated(),
+        item -> {
+          database.insert(item);
+          beforeCommit(() -> request(item));
+        });
+  }
+
+  @Test
+  void shouldRollBackATransactionThatBeginsAfterAFailingAppend() {
+    assertOnlyTheGoodItemCommits(
+        new Plain(),
+        item -> {
+          request(item);
+          database.commit(() -> database.insert(item));
+        });
+  }
+
+  @Test
+  void shouldRollBackANewTransactionInsideATransactionalListener() {
+    assertOnlyTheGoodItemCommits(
+        new ExactlyOnce(),
+        item -> {
+          request(item);
+          run(PROPAGATION_REQUIRES_NEW, () -> database.insert(item));
+        });
+  }
+
+  @Test
+  void shouldCommitAfterARecovery() {
+    cluster.await(request("used"));
+
+    startListener(
+        new Annotated(),
+        item -> {
+          database.insert(item);
+          request(item).exceptionally(reused -> -1L);
+        },
+        "bad");
+
+    cluster.awaitAsserted(() -> assertThat(database.items()).containsExactly("bad"));
+    assertThat(cluster.records("dead")).isEmpty();
+  }
+
+  @Transactional
+  class Parallel {
+    @RaftLogListener(
+        log = "test",
+        subscription = "s",
+        concurrency = "2",
+        deadLetterLog = "dead",
+        attempts = 1)
+    public void take(String item) {
+      listener.accept(item);
+    }
+  }
+
+  @Test
+  void shouldFreeASmallPoolWithoutAnAttemptWhileTheTargetIsDown() {
+    try (TestCluster target = TestCluster.builder().nodes(1).log("far").indexKeys("far").start()) {
+      RaftLogClient client = target.addClient();
+      AtomicInteger calls = new AtomicInteger();
+      database.limitConnections(1);
+      target.isolate(client);
+
+      startListener(
+          new Parallel(),
+          item -> {
+            calls.incrementAndGet();
+            database.insert(item);
+            client.events("far").appendRequest(item, Message.ofText(item));
+          },
+          "a",
+          "b");
+
+      // The second slice gets the only connection when the first slice has rolled back.
+      cluster.await(() -> calls.get() == 2);
+      target.heal();
+      cluster.awaitAsserted(() -> assertThat(database.items()).containsExactly("a", "b"));
+      assertThat(texts(target.records("far"))).containsExactlyInAnyOrder("a", "b");
+      assertThat(cluster.records("dead")).isEmpty();
+    }
   }
 }

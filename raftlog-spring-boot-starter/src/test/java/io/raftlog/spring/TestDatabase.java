@@ -85,6 +85,10 @@ final class TestDatabase extends DelegatingDataSource implements AutoCloseable {
   })
   static class Starter {}
 
+  void limitConnections(int max) {
+    pool.setMaxConnections(max);
+  }
+
   void commit(Runnable work) {
     new TransactionTemplate(manager).executeWithoutResult(status -> work.run());
   }

@@ -1,5 +1,6 @@
 package io.raftlog.internal.node;
 
+import java.util.function.Predicate;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
 import io.raftlog.ReadOptions;
@@ -26,6 +27,7 @@ record NodeConsumerPorts(
     InstanceRuntime runtime,
     BiConsumer<NodeId, ByteBuffer> reports,
     Function<String, Optional<NodeLog>> logs,
+    Predicate<String> exists,
     Supplier<String> absent,
     BooleanSupplier starting,
     KeyBudget keyBudget)
@@ -58,6 +60,11 @@ record NodeConsumerPorts(
   @Override
   public String absentMembers() {
     return absent.get();
+  }
+
+  @Override
+  public boolean hasLog(String logId) {
+    return exists.test(logId);
   }
 
   @Override

@@ -48,6 +48,9 @@ public interface ConsumerPorts {
   /** Whether this instance is a member that has not been ready since it started. */
   boolean isStarting();
 
+  /** Whether a log exists, as far as this instance knows. A client does not open the log. */
+  boolean hasLog(String logId);
+
   Optional<LogPort> port(String logId);
 
   /** Looks up a log, for use as a dead-letter log. */

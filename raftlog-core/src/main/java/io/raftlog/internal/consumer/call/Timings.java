@@ -91,6 +91,18 @@ public final class Timings {
   public static final long LAST_WRITE_NANOS = SECONDS.toNanos(5);
 
   /**
+   * How long a database transaction waits for its handler's writes while none of them ends. The
+   * transaction holds a connection and locks, so it then rolls back.
+   */
+  public static final long TRANSACTION_WAIT_NANOS = SECONDS.toNanos(5);
+
+  /**
+   * A write that is younger than this when its handler throws a timeout was begun after the wait
+   * that has timed out, for example to report that timeout.
+   */
+  public static final long NEW_WRITE_NANOS = MILLISECONDS.toNanos(20);
+
+  /**
    * The maximum time for which a record that is suspected of a crash waits for other handler calls
    * to end, and for which other deliveries wait for that record.
    */
@@ -142,6 +154,12 @@ public final class Timings {
    * The uptime after which a consumer is assumed not to be in a crash loop; see {@code Seniority}.
    */
   public static final long ESTABLISHED_NANOS = PROBATION_NANOS;
+
+  /**
+   * How long a handler's target log may be missing before its records use attempts. A log that is
+   * being created appears sooner.
+   */
+  public static final long MISSING_LOG_NANOS = SECONDS.toNanos(30);
 
   /** A handler call that takes longer is reported, unless the consumer has a handler timeout. */
   public static final long HUNG_NANOS = MINUTES.toNanos(1);

@@ -69,6 +69,7 @@ final class Delivery {
   private final ConsumeCall call;
   private final Slice slice;
   private final List<LogRecord> records;
+  private final MissingLogs missingLogs;
 
   /** The offset at which the slice continues after all these records. */
   private final long endOffset;
@@ -93,10 +94,11 @@ final class Delivery {
   private OptionalLong retiredNanos = OptionalLong.empty();
 
   /** Creates a delivery. {@code wakeUp} runs when it ends after its thread has returned. */
-  Delivery(ConsumeCall call, Slice slice, List<LogRecord> records, Runnable wakeUp) {
+  Delivery(ConsumeCall call, Slice slice, List<LogRecord> records, MissingLogs missingLogs, Runnable wakeUp) {
     this.call = call;
     this.slice = slice;
     this.records = records;
+    this.missingLogs = missingLogs;
     this.endOffset = slice.offsetAfter(records.size());
     this.firstAttempt = slice.attempts.failedAttempts(records.get(0).offset()) + 1;
     this.firstFailures = slice.attempts.consecutiveFailures(records.get(0).offset());
@@ -198,11 +200,8 @@ final class Delivery {
       return null;
     }
     RetryLaterException later = findRetryLater(thrown);
-    if (later == null) {
-      HandlerWrites.Wait wait = writes.oldestWait();
-      later =
-          faults(current.batch)
-              .ofHandler(thrown, wait == null ? null : wait.logId(), writes.hasWaitedLong());
+    if (later == null && !missingLogs.isLongMissing(thrown, writes.logOfFailure(thrown))) {
+      later = faults(current.batch).ofHandler(thrown, writes.awaitedLog(), writes.slowLog() != null);
     }
     long now = call.nowNanos();
     boolean isReleasing = slice.isRetired() || !mayHandle.test(now);
@@ -300,15 +299,36 @@ final class Delivery {
       slice.withheldOffset = first.batch.lastOffset();
     }
     Failed thrown = first.thrown;
-    if (write == null || (thrown != null && findRetryLater(thrown.cause) != null)) {
+    if (write == null) {
+      return thrown == null ? null : maybeBlameSlowWrite(thrown);
+    }
+    if (thrown != null && findRetryLater(thrown.cause) != null) {
       return thrown;
     }
-    RetryLaterException later = faults(first.batch).ofWrite(write.logId(), write.cause());
+    RetryLaterException later =
+        missingLogs.isLongMissing(write.cause(), write.logId())
+            ? null
+            : faults(first.batch).ofWrite(write.logId(), write.cause());
     if (later == null && thrown != null) {
       return thrown;
     }
     boolean mayRetry = later != null || mayRetry(write.cause());
     return new Failed(first.batch, first.nanos, write.cause(), mayRetry, later, slice.isRetired());
+  }
+
+  /**
+   * A handler's very short wait for a write looks like another service's timeout. If the write has
+   * then taken long, its log had an outage.
+   */
+  private Failed maybeBlameSlowWrite(Failed thrown) {
+    String slowLog = writes.slowLog();
+    RetryLaterException later =
+        thrown.later == null && slowLog != null
+            ? faults(thrown.batch).ofTimeout(thrown.cause, slowLog)
+            : null;
+    return later == null
+        ? thrown
+        : new Failed(thrown.batch, thrown.nanos, thrown.cause, true, later, thrown.wasReleasing);
   }
 
   static @Nullable RetryLaterException findRetryLater(Throwable thrown) {

@@ -84,7 +84,13 @@ final class HandlerWrites extends HandlerScope {
           () -> {
             isDecided = true;
             failure = cause;
-            hasWaitedLong |= timer.nowNanos() - sinceNanos >= Timings.WRITE_NANOS;
+            decidedNanos = timer.nowNanos();
+            if (decidedNanos - sinceNanos >= Timings.WRITE_NANOS) {
+              slowLog = logId;
+            }
+            if (cause != null) {
+              lastFailure = new Failure(logId, cause);
+            }
             hasLostProducer |=
                 cause instanceof SequenceReusedException && is(WriteOrder.Kind.PRODUCER);
           });
@@ -95,6 +101,11 @@ final class HandlerWrites extends HandlerScope {
       if (HandlerWrites.this.equals(current())) {
         update(this, () -> maybeRecover(cause));
       }
+    }
+
+    @Override
+    public void timedOut() {
+      timedOutLog = logId;
     }
 
     @Override
@@ -149,7 +160,12 @@ final class HandlerWrites extends HandlerScope {
   record Failure(String logId, Throwable cause) {}
 
   /** The log for which the oldest pending write waits, and since when. */
-  record Wait(String logId, long sinceNanos) {}
+  record Wait(String logId, long sinceNanos) {
+    String describe() {
+      return "the handler's write to log %s has no outcome yet; check the leader and the disks of that log"
+          .formatted(logId);
+    }
+  }
 
   /** What the handler's thread waits for. */
   private record Waiter(BooleanSupplier isOver, CompletableFuture<Boolean> ended) {}
@@ -169,9 +185,19 @@ final class HandlerWrites extends HandlerScope {
 
   private volatile long count;
   private volatile boolean hasFailures;
-  private volatile boolean hasWaitedLong;
   private volatile boolean hasLostProducer;
   private volatile boolean isReleased;
+
+  /** When a write last got its outcome. */
+  private volatile long decidedNanos;
+
+  /** The log of a write that has taken long, and has ended during the running call or later. */
+  private volatile @Nullable String slowLog;
+
+  /** The log of a write for which a wait has timed out during the running call. */
+  private volatile @Nullable String timedOutLog;
+
+  private volatile @Nullable Failure lastFailure;
 
   /** Why a wait of the handler's thread has ended early, which leaves its call incomplete. */
   private volatile @Nullable RetryLaterException givenUp;
@@ -186,6 +212,7 @@ final class HandlerWrites extends HandlerScope {
     this.threads = threads;
     this.timer = threads.timer();
     this.onIdle = onIdle;
+    this.decidedNanos = timer.nowNanos();
     this.results = new ResultOrder(hasTotalOrder, this::isPending);
   }
 
@@ -209,7 +236,8 @@ final class HandlerWrites extends HandlerScope {
         return false;
       }
       results.begin(records, count);
-      hasWaitedLong = false;
+      slowLog = null;
+      timedOutLog = null;
       return true;
     } finally {
       lock.unlock();
@@ -221,7 +249,7 @@ final class HandlerWrites extends HandlerScope {
     List<LogRecord> records = List.of(record);
     long end = count;
     if (end > 0 && locked(() -> results.mustWait(records, end))) {
-      await(() -> !isPending(0, end));
+      await(() -> !isPending(0, end), this::throwIfReleased);
     }
     lock.lock();
     try {
@@ -253,7 +281,7 @@ final class HandlerWrites extends HandlerScope {
     }
     try {
       if (earlier != null) {
-        await(() -> !isPending(earlier.from(), earlier.to()));
+        await(() -> !isPending(earlier.from(), earlier.to()), this::throwIfReleased);
       }
     } catch (RuntimeException e) {
       write.decided(null);
@@ -346,8 +374,12 @@ final class HandlerWrites extends HandlerScope {
     return first != null && first < to;
   }
 
-  /** Blocks the handler's thread until a condition holds, which is tested under the lock. */
-  private void await(BooleanSupplier isOver) {
+  /**
+   * Blocks the handler's thread until a condition holds, which is tested under the lock.
+   *
+   * @param checkMayContinue runs at each tick, and ends the wait by throwing
+   */
+  private void await(BooleanSupplier isOver, Runnable checkMayContinue) {
     try {
       while (true) {
         Waiter next = new Waiter(isOver, new CompletableFuture<>());
@@ -360,7 +392,7 @@ final class HandlerWrites extends HandlerScope {
         if (hasEnded) {
           return;
         }
-        throwIfReleased();
+        checkMayContinue.run();
         var unused = timer.awaitLock(next.ended, Timings.TICK_NANOS);
       }
     } catch (InterruptedException e) {
@@ -382,7 +414,8 @@ final class HandlerWrites extends HandlerScope {
   public void awaitWrites() {
     long end = count;
     if (end > 0) {
-      await(() -> !isPending(0, end));
+      long startNanos = timer.nowNanos();
+      await(() -> !isPending(0, end), () -> checkTransactionMayWait(startNanos));
     }
     Failure failure = failureBefore(end);
     if (failure != null) {
@@ -391,6 +424,17 @@ final class HandlerWrites extends HandlerScope {
     RetryLaterException incomplete = givenUp;
     if (incomplete != null) {
       throw incomplete;
+    }
+  }
+
+  /** Each outcome restarts the limit, because a backlog that moves is no outage. */
+  private void checkTransactionMayWait(long startNanos) {
+    throwIfReleased();
+    long now = timer.nowNanos();
+    Wait wait = oldestWait();
+    if (wait != null
+        && Math.min(now - startNanos, now - decidedNanos) >= Timings.TRANSACTION_WAIT_NANOS) {
+      throw giveUp("the transaction was rolled back, because " + wait.describe());
     }
   }
 
@@ -474,11 +518,28 @@ final class HandlerWrites extends HandlerScope {
     }
   }
 
-  /** Whether a write of the running call has taken much longer than a healthy log needs. */
-  boolean hasWaitedLong() {
+  /** Returns the log of a write that has taken much longer than a healthy log needs, or null. */
+  @Nullable String slowLog() {
+    String pendingLog = logAwaitedFor(Timings.WRITE_NANOS);
+    return pendingLog == null ? slowLog : pendingLog;
+  }
+
+  /** Returns the log of a write for which the running call may have stopped waiting, or null. */
+  @Nullable String awaitedLog() {
+    String seen = timedOutLog;
+    // A wait through another future, such as that of allOf, shows only in the write's age.
+    return seen == null ? logAwaitedFor(Timings.NEW_WRITE_NANOS) : seen;
+  }
+
+  private @Nullable String logAwaitedFor(long minNanos) {
     Wait wait = oldestWait();
-    return hasWaitedLong
-        || (wait != null && timer.nowNanos() - wait.sinceNanos >= Timings.WRITE_NANOS);
+    return wait != null && timer.nowNanos() - wait.sinceNanos >= minNanos ? wait.logId : null;
+  }
+
+  /** Returns the log of the last failed write, if the handler has rethrown that write's failure. */
+  @Nullable String logOfFailure(Throwable thrown) {
+    Failure last = lastFailure;
+    return last != null && Causes.of(thrown).anyMatch(last.cause::equals) ? last.logId : null;
   }
 
   /** Whether a producer has stopped because another writer uses its id. */

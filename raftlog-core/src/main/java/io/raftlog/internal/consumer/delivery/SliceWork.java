@@ -38,6 +38,7 @@ public final class SliceWork {
   private final SliceSteps steps;
   private final UnstoredReleases unstoredReleases;
   private final UnsettledDeliveries unsettled = new UnsettledDeliveries();
+  private final MissingLogs missingLogs;
   private long step;
 
   /** Whether the last step has left a slice with records waiting for a thread. */
@@ -48,6 +49,7 @@ public final class SliceWork {
     this.owner = owner;
     this.fitness = fitness;
     this.suspects = suspects;
+    this.missingLogs = new MissingLogs(call);
     this.dueTimes = new DueTimes(call);
     this.steps = new SliceSteps(call, owner);
     this.unstoredReleases = new UnstoredReleases(call);
@@ -221,7 +223,8 @@ public final class SliceWork {
   private void deliver(Slice slice, List<LogRecord> records) {
     slice.longWait.reset();
     slice.readyStep = Long.MAX_VALUE;
-    Delivery delivery = new Delivery(call, slice, records, owner::wakeUp);
+    missingLogs.forgetCreated();
+    Delivery delivery = new Delivery(call, slice, records, missingLogs, owner::wakeUp);
     LongPredicate isTurnOver = slice.turns.endOfDelivery(call.nowNanos());
     slice.enter(new Slice.Delivering(delivery));
     call.ports()

@@ -62,8 +62,7 @@ public final class Stalls {
     }
     return ConsumerProblem.retryLater(
         slice.position(),
-        "the handler's write to log %s has no outcome yet; check the leader and the disks of that log"
-            .formatted(wait.logId()),
+        wait.describe(),
         nowNanos - wait.sinceNanos() >= Timings.SLOW_NANOS);
   }
 

@@ -49,18 +49,18 @@ record WriteFaults(Duration delay, boolean hasLostProducer) {
   /**
    * Returns the wait after the handler has thrown, or null if the record may be at fault.
    *
-   * @param pendingLog the log of a write that has no outcome yet, or null
+   * @param awaitedLog the log of a write for which the handler may have stopped waiting, or null
    * @param hasWaitedLong whether a write of the call was so slow that a deadline may have passed
    */
   @Nullable RetryLaterException ofHandler(
-      Throwable thrown, @Nullable String pendingLog, boolean hasWaitedLong) {
+      Throwable thrown, @Nullable String awaitedLog, boolean hasWaitedLong) {
     Throwable own = findOwn(thrown);
     if (own != null) {
       return waitFor("the handler's call to a log has failed", own, thrown);
     }
-    if (pendingLog != null && Causes.of(thrown).anyMatch(WriteFaults::isTemporary)) {
-      return new RetryLaterException(
-          "the handler has stopped waiting for its write to log " + pendingLog, delay, thrown);
+    RetryLaterException timeout = awaitedLog == null ? null : ofTimeout(thrown, awaitedLog);
+    if (timeout != null) {
+      return timeout;
     }
     return hasWaitedLong
         ? new RetryLaterException(
@@ -68,6 +68,14 @@ record WriteFaults(Duration delay, boolean hasLostProducer) {
                 .formatted(thrown.getClass().getName()),
             delay,
             thrown)
+        : null;
+  }
+
+  /** Returns the wait after the handler's wait for a log has timed out; null for other failures. */
+  @Nullable RetryLaterException ofTimeout(Throwable thrown, String logId) {
+    return findOwn(thrown) == null && Causes.of(thrown).anyMatch(WriteFaults::isTemporary)
+        ? new RetryLaterException(
+            "the handler has stopped waiting for its write to log " + logId, delay, thrown)
         : null;
   }
 

@@ -164,6 +164,11 @@ public final class CheckedFuture<T extends @Nullable Object> extends Completable
     onCheck.run();
     try {
       return super.get(timeout, unit);
+    } catch (TimeoutException e) {
+      if (entry != null) {
+        entry.timedOut();
+      }
+      throw e;
     } catch (ExecutionException e) {
       onThrown(e);
       throw e;

@@ -28,6 +28,9 @@ public abstract class HandlerScope {
     /** Reports that a wait for the write's future has thrown on the calling thread. */
     void thrown(Throwable cause);
 
+    /** Reports that a wait for the write's future has timed out. */
+    void timedOut();
+
     /** Reports that a test of the write's future has shown a failure. This is no recovery. */
     void polled();
 
@@ -91,8 +94,12 @@ public abstract class HandlerScope {
   public abstract void throwIfReleased();
 
   /**
-   * Waits until all writes so far have an outcome, and throws the first failure from which the
-   * handler has not recovered.
+   * Must precede the commit of every database transaction on a handler's thread, because a
+   * redelivery may find the transaction's changes, and skip its record. Waits until all writes so
+   * far have an outcome, and throws the first failure from which the handler has not recovered.
+   *
+   * @throws io.raftlog.RetryLaterException if the writes make no progress for a few seconds. The
+   *     handler's call then fails even if it catches this exception
    */
   public abstract void awaitWrites();
 

@@ -1,5 +1,8 @@
 package io.raftlog.spring.internal.transactions;
 
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +96,22 @@ public final class CompletedTransactions {
     }
   }
 
-  private record Watcher() implements BeanPostProcessor {
+  private record Watcher(ConfigurableBeanFactory beans)
+      implements BeanPostProcessor, SmartInitializingSingleton {
+    /** No post-processor sees the beans of a parent context, or a registered singleton. */
+    @Override
+    public void afterSingletonsInstantiated() {
+      BeanFactory next = beans;
+      while (next instanceof ConfigurableBeanFactory factory) {
+        for (String name : factory.getSingletonNames()) {
+          if (factory.getSingleton(name) instanceof PlatformTransactionManager manager) {
+            watch(manager);
+          }
+        }
+        next = factory.getParentBeanFactory();
+      }
+    }
+
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
       if (bean instanceof PlatformTransactionManager manager) {
@@ -106,17 +124,20 @@ public final class CompletedTransactions {
   private CompletedTransactions() {}
 
   /** Returns a post-processor that watches each transaction manager bean. */
-  public static BeanPostProcessor watcher() {
-    return new Watcher();
+  public static BeanPostProcessor watcher(ConfigurableBeanFactory beans) {
+    return new Watcher(beans);
   }
 
-  /** Lets a manager mark its completed transactions. A second call has no effect. */
+  /**
+   * Lets a manager mark its completed transactions, and {@linkplain AwaitedWrites wait for a
+   * handler's writes}. A second call has no effect.
+   */
   static void watch(PlatformTransactionManager manager) {
     if (manager instanceof ConfigurableTransactionManager configurable) {
       // Copy the list, because running transactions may be iterating over it.
       var listeners = new ArrayList<>(configurable.getTransactionExecutionListeners());
       if (!listeners.contains(new Listener())) {
-        listeners.add(0, new Listener());
+        listeners.addAll(0, List.of(new Listener(), new AwaitedWrites()));
         configurable.setTransactionExecutionListeners(listeners);
       }
     }
