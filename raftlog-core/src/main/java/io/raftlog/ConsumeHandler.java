@@ -22,9 +22,10 @@ public interface ConsumeHandler<T> {
    * durable when this method returns. Wrap an asynchronous call in {@link #awaiting}.
    *
    * <p>raftlog's own appends, requests, commands and changes of a table need no wait. If this
-   * thread starts one, the offset is committed only when it is stored. If it fails, the input is
-   * redelivered, unless this handler has recovered: it has caught the failure from {@code join} or
-   * {@code get}, or replaced the failure with {@code exceptionally} or {@code handle}.
+   * thread starts one, or a callback on such a call's future does, the offset is committed only
+   * when it is stored. If it fails, the input is redelivered, unless this handler has recovered: it
+   * has caught the failure from {@code join} or {@code get}, or replaced the failure with {@code
+   * exceptionally} or {@code handle}.
    *
    * @param input the record or batch, which may have been delivered before, here or on another
    *     instance

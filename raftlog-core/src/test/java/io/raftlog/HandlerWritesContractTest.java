@@ -1,6 +1,5 @@
 package io.raftlog;
 
-import java.util.concurrent.TimeoutException;
 import static io.raftlog.ElasticCluster.soon;
 import static io.raftlog.Pipeline.AUDIT;
 import static io.raftlog.Pipeline.FAILED;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;

@@ -5,6 +5,7 @@ import io.raftlog.ConsumeOptions;
 import io.raftlog.RetryLaterException;
 import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.writes.HandlerScope;
+import io.raftlog.internal.shared.writes.WriteOwner;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -89,7 +90,7 @@ final class HandlerTimeout {
     try {
       return CompletableFuture.supplyAsync(
           () -> {
-            HandlerScope outer = HandlerScope.replace(call.scope);
+            WriteOwner outer = HandlerScope.replace(call.scope);
             try {
               work.handle(call);
               return Optional.empty();

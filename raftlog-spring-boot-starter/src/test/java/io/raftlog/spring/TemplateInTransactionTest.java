@@ -1,8 +1,5 @@
 package io.raftlog.spring;
 
-import io.raftlog.RaftLogClient;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import static io.raftlog.spring.Application.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -13,10 +10,13 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 
 import io.raftlog.Decider;
 import io.raftlog.Message;
+import io.raftlog.RaftLogClient;
 import io.raftlog.junit.RaftLogCluster;
 import io.raftlog.junit.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -25,6 +25,7 @@ import io.raftlog.internal.port.LogPort;
 import io.raftlog.internal.replica.tables.GroupMarks;
 import io.raftlog.internal.shared.ConsumerInternals;
 import io.raftlog.internal.shared.writes.HandlerScope;
+import io.raftlog.internal.shared.writes.WriteOwner;
 import io.raftlog.internal.support.AppendGate;
 import io.raftlog.internal.support.ConsumerProblem;
 import io.raftlog.internal.support.FeedEnd;
@@ -399,7 +400,7 @@ final class GroupConsumer implements ConsumerFeed, ConsumerInternals, SliceOwner
     isStepQueued.set(false);
     restsAt = null;
     // A handler's thread may run this task, but a dead letter is not that handler's write.
-    HandlerScope scope = HandlerScope.replace(null);
+    WriteOwner scope = HandlerScope.replace(null);
     try {
       task.run();
       step();

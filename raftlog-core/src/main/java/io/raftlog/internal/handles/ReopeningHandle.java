@@ -18,6 +18,7 @@ import io.raftlog.internal.shared.writes.HandlerScope;
 import io.raftlog.internal.shared.writes.ReopeningProducer;
 import io.raftlog.internal.shared.writes.Write;
 import io.raftlog.internal.shared.writes.WriteOrder;
+import io.raftlog.internal.shared.writes.WriteOwner;
 import io.raftlog.internal.support.CallQueue;
 import io.raftlog.internal.support.HeldBytes;
 import java.time.Duration;
@@ -216,7 +217,7 @@ final class ReopeningHandle implements ReopeningProducer {
   private void update(@Nullable Append caller, Runnable change) {
     List<Runnable> actions;
     // A handler's thread also passes the appends of other callers to the producer.
-    HandlerScope scope = HandlerScope.replace(null);
+    WriteOwner scope = HandlerScope.replace(null);
     lock.lock();
     try {
       own = caller;

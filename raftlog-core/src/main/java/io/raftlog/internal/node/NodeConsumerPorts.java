@@ -1,6 +1,5 @@
 package io.raftlog.internal.node;
 
-import java.util.function.Predicate;
 import io.raftlog.NodeId;
 import io.raftlog.RaftLog;
 import io.raftlog.ReadOptions;
@@ -18,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.raftlog.internal.support;
 
-import org.jspecify.annotations.Nullable;
 import io.raftlog.NodeId;
 import io.raftlog.internal.shared.InputSizes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports that a member has no log of a name. A retry can succeed, because the log may have been

@@ -6,6 +6,7 @@ import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.consumer.call.Timings;
 import io.raftlog.internal.shared.Causes;
 import io.raftlog.internal.shared.writes.HandlerScope;
+import io.raftlog.internal.shared.writes.WriteOwner;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -94,7 +95,12 @@ final class Delivery {
   private OptionalLong retiredNanos = OptionalLong.empty();
 
   /** Creates a delivery. {@code wakeUp} runs when it ends after its thread has returned. */
-  Delivery(ConsumeCall call, Slice slice, List<LogRecord> records, MissingLogs missingLogs, Runnable wakeUp) {
+  Delivery(
+      ConsumeCall call,
+      Slice slice,
+      List<LogRecord> records,
+      MissingLogs missingLogs,
+      Runnable wakeUp) {
     this.call = call;
     this.slice = slice;
     this.records = records;
@@ -123,7 +129,7 @@ final class Delivery {
    * @param onHandled receives the number of records whenever calls have settled
    */
   void run(LongPredicate mayHandle, LongPredicate mustYield, IntConsumer onHandled) {
-    HandlerScope outer = HandlerScope.replace(writes);
+    WriteOwner outer = HandlerScope.replace(writes);
     try {
       interrupt = call.ports().threads().interrupter();
       long batchFrom = slice.batchFrom();
@@ -201,7 +207,8 @@ final class Delivery {
     }
     RetryLaterException later = findRetryLater(thrown);
     if (later == null && !missingLogs.isLongMissing(thrown, writes.logOfFailure(thrown))) {
-      later = faults(current.batch).ofHandler(thrown, writes.awaitedLog(), writes.slowLog() != null);
+      later =
+          faults(current.batch).ofHandler(thrown, writes.awaitedLog(), writes.slowLog() != null);
     }
     long now = call.nowNanos();
     boolean isReleasing = slice.isRetired() || !mayHandle.test(now);

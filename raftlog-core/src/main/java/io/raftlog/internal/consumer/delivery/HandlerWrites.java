@@ -9,6 +9,7 @@ import io.raftlog.internal.shared.BargingLock;
 import io.raftlog.internal.shared.Causes;
 import io.raftlog.internal.shared.writes.HandlerScope;
 import io.raftlog.internal.shared.writes.WriteOrder;
+import io.raftlog.internal.shared.writes.WriteOwner;
 import io.raftlog.internal.subscription.DeliveryThreads;
 import io.raftlog.internal.support.TaskTimer;
 import java.time.Duration;
@@ -18,20 +19,42 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that the handler calls of one {@link Delivery} have begun, numbered from 0 in their
- * order. A write is <i>pending</i> until it has an outcome, and after a failure until the callbacks
- * that may recover from it have run. {@link ResultOrder} decides which writes must wait.
- * Thread-safe.
+ * The writes that the handler calls of one {@code Delivery} have begun, numbered from 0 in their
+ * order. A chained write shares the number of the write whose callback has begun it.
+ *
+ * <p>A write is <i>pending</i> until it has an outcome and has run its callbacks, and after a
+ * failure until the stages that may recover from it have completed. {@link ResultOrder} decides
+ * which writes must wait. Thread-safe.
  */
 final class HandlerWrites extends HandlerScope {
-  /** A write, or a wait of the handler's thread. Guarded by the lock. */
+  /**
+   * Orders the entries by their number, and the entries of one number by their age.
+   *
+   * @param chained 0 for an entry of the handler's thread, and otherwise a count from 1
+   */
+  private record Place(long number, long chained) implements Comparable<Place> {
+    static Place first(long number) {
+      return new Place(number, 0);
+    }
+
+    @Override
+    public int compareTo(Place other) {
+      return number == other.number
+          ? Long.compare(chained, other.chained)
+          : Long.compare(number, other.number);
+    }
+  }
+
+  /** A write, a callback, or a wait of the handler's thread. Guarded by the lock. */
   private final class Tracked implements Entry {
-    final long number;
+    final Place place;
     final String logId;
     final @Nullable WriteOrder order;
     final long sinceNanos = timer.nowNanos();
@@ -39,6 +62,13 @@ final class HandlerWrites extends HandlerScope {
     /** The number of the first write of the record or batch to which this write belongs. */
     final long firstOfRecord;
 
+    /** Whether this entry may be part of a recovery, and so must not wait behind the failure. */
+    final boolean followsFailure;
+
+    /** The threads in {@link #runCallbacks}. A timeout may race with the write's outcome. */
+    final AtomicInteger callbackThreads = new AtomicInteger();
+
+    boolean hasRunCallbacks;
     boolean isDecided;
     boolean isRecovered;
     boolean isPolled;
@@ -49,20 +79,114 @@ final class HandlerWrites extends HandlerScope {
     /** Null unless a queue of requests waits for this write. */
     @Nullable CompletableFuture<Boolean> settled;
 
-    Tracked(long number, String logId, @Nullable WriteOrder order) {
-      this.number = number;
+    Tracked(
+        Place place,
+        String logId,
+        @Nullable WriteOrder order,
+        long firstOfRecord,
+        boolean followsFailure) {
+      this.place = place;
       this.logId = logId;
       this.order = order;
-      this.firstOfRecord = results.firstOfRecord();
+      this.firstOfRecord = firstOfRecord;
+      this.followsFailure = followsFailure;
     }
 
     boolean is(WriteOrder.Kind kind) {
       return order != null && order.kind() == kind;
     }
 
+    boolean isChained() {
+      return place.chained > 0;
+    }
+
+    boolean hasFailed() {
+      return failure != null && !isRecovered;
+    }
+
+    /** Whether the write has an outcome that no recovery is about to change. */
+    boolean isSettled() {
+      return isDecided && !(hasFailed() && recoveries > 0);
+    }
+
+    boolean belongsTo(HandlerWrites writes) {
+      return HandlerWrites.this.equals(writes);
+    }
+
     @Override
-    public HandlerScope scope() {
-      return HandlerWrites.this;
+    public String logId() {
+      return logId;
+    }
+
+    @Override
+    public @Nullable Object sequence() {
+      if (followsFailure) {
+        return null;
+      }
+      return isChained() ? chainedSequence : HandlerWrites.this;
+    }
+
+    @Override
+    public Entry add(String chainedLog, @Nullable WriteOrder chainedOrder) {
+      return chain(chainedLog, chainedOrder, false);
+    }
+
+    @Override
+    public Entry addCallback(String callbackLog, boolean receivesFailure) {
+      return chain(callbackLog, null, receivesFailure);
+    }
+
+    /** The new entry is pending before this entry's callbacks end, so the call never seems idle. */
+    private Tracked chain(
+        String chainedLog, @Nullable WriteOrder chainedOrder, boolean receivesFailure) {
+      lock.lock();
+      try {
+        Tracked chained =
+            new Tracked(
+                new Place(place.number, ++chainedCount),
+                chainedLog,
+                chainedOrder == null ? null : ResultOrder.orderOfChained(chainedOrder),
+                firstOfRecord,
+                receivesFailure || followsFailure || failure != null);
+        chained.isDecided = chainedOrder == null;
+        file(chained);
+        return chained;
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    @Override
+    public <T extends @Nullable Object> T runCallbacks(Supplier<T> work) {
+      callbackThreads.incrementAndGet();
+      WriteOwner outer = replace(this);
+      try {
+        return work.get();
+      } finally {
+        var unused = replace(outer);
+        if (callbackThreads.decrementAndGet() == 0) {
+          update(this, () -> hasRunCallbacks = true);
+        }
+      }
+    }
+
+    @Override
+    public void callbackFailed(Throwable thrown) {
+      if (logOfFailure(thrown) != null || WriteFaults.isOfLog(thrown)) {
+        update(this, () -> failure = thrown);
+      }
+    }
+
+    @Override
+    public void discard() {
+      update(
+          this,
+          () -> {
+            hasRunCallbacks = true;
+            if (!isDecided) {
+              decide(null);
+            }
+          });
     }
 
     @Override
@@ -79,26 +203,30 @@ final class HandlerWrites extends HandlerScope {
 
     @Override
     public void decided(@Nullable Throwable cause) {
-      update(
-          this,
-          () -> {
-            isDecided = true;
-            failure = cause;
-            decidedNanos = timer.nowNanos();
-            if (decidedNanos - sinceNanos >= Timings.WRITE_NANOS) {
-              slowLog = logId;
-            }
-            if (cause != null) {
-              lastFailure = new Failure(logId, cause);
-            }
-            hasLostProducer |=
-                cause instanceof SequenceReusedException && is(WriteOrder.Kind.PRODUCER);
-          });
+      update(this, () -> decide(cause));
     }
 
+    private void decide(@Nullable Throwable cause) {
+      isDecided = true;
+      failure = cause;
+      decidedNanos = timer.nowNanos();
+      if (decidedNanos - sinceNanos >= Timings.WRITE_NANOS) {
+        slowLog = logId;
+      }
+      if (cause != null) {
+        lastFailure = new Failure(logId, cause);
+      }
+      hasLostProducer |= cause instanceof SequenceReusedException && is(WriteOrder.Kind.PRODUCER);
+    }
+
+    /** Counts as a recovery only where the call would learn that the exception was rethrown. */
     @Override
     public void thrown(Throwable cause) {
-      if (HandlerWrites.this.equals(current())) {
+      WriteOwner owner = owner();
+      if (HandlerWrites.this.equals(owner)
+          || (owner instanceof Tracked callback
+              && callback.order == null
+              && callback.belongsTo(HandlerWrites.this))) {
         update(this, () -> maybeRecover(cause));
       }
     }
@@ -159,11 +287,18 @@ final class HandlerWrites extends HandlerScope {
   /** A write's failure from which the handler has not recovered. */
   record Failure(String logId, Throwable cause) {}
 
-  /** The log for which the oldest pending write waits, and since when. */
-  record Wait(String logId, long sinceNanos) {
+  /**
+   * The log for which the oldest pending write waits, and since when.
+   *
+   * @param isForCallback whether all writes have their outcome, and only callbacks are pending
+   */
+  record Wait(String logId, long sinceNanos, boolean isForCallback) {
     String describe() {
-      return "the handler's write to log %s has no outcome yet; check the leader and the disks of that log"
-          .formatted(logId);
+      return isForCallback
+          ? "a callback of the handler's write to log %s has not finished; pass slow work to an executor from inside the callback"
+              .formatted(logId)
+          : "the handler's write to log %s has no outcome yet; check the leader and the disks of that log"
+              .formatted(logId);
     }
   }
 
@@ -175,8 +310,13 @@ final class HandlerWrites extends HandlerScope {
   private final Runnable onIdle;
   private final ReentrantLock lock = new BargingLock();
   private final ResultOrder results;
-  private final NavigableMap<Long, Tracked> pending = new TreeMap<>();
-  private final NavigableMap<Long, Tracked> failed = new TreeMap<>();
+  private final NavigableMap<Place, Tracked> pending = new TreeMap<>();
+  private final NavigableMap<Place, Tracked> failed = new TreeMap<>();
+
+  /** The sequence of the chained writes, for which a recovery of the handler's writes may wait. */
+  private final Object chainedSequence = new Object();
+
+  private long chainedCount;
   private @Nullable Waiter waiter;
   private long pendingSinceNanos;
   private long pastWaitNanos;
@@ -265,16 +405,15 @@ final class HandlerWrites extends HandlerScope {
   }
 
   @Override
-  protected Entry add(String logId, @Nullable WriteOrder order) {
+  public Entry add(String logId, @Nullable WriteOrder order) {
     Tracked write;
     ResultOrder.Range earlier;
     lock.lock();
     try {
       WriteOrder actual = order == null ? null : results.orderOf(order);
-      write = new Tracked(count, logId, actual);
-      count = write.number + 1;
+      write = next(logId, actual, false);
       boolean isRequest = order != null && order.kind() == WriteOrder.Kind.REQUEST;
-      earlier = actual == null ? null : results.add(write.number, logId, actual, isRequest);
+      earlier = actual == null ? null : results.add(write.place.number, logId, actual, isRequest);
       file(write);
     } finally {
       lock.unlock();
@@ -284,17 +423,39 @@ final class HandlerWrites extends HandlerScope {
         await(() -> !isPending(earlier.from(), earlier.to()), this::throwIfReleased);
       }
     } catch (RuntimeException e) {
-      write.decided(null);
+      write.discard();
       throw e;
     }
     return write;
   }
 
+  @Override
+  public Entry addCallback(String logId, boolean followsFailure) {
+    lock.lock();
+    try {
+      Tracked callback = next(logId, null, followsFailure);
+      callback.isDecided = true;
+      file(callback);
+      return callback;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Creates an entry of the handler's thread. Needs the lock. */
+  private Tracked next(String logId, @Nullable WriteOrder order, boolean followsFailure) {
+    Place place = Place.first(count);
+    count = place.number + 1;
+    return new Tracked(place, logId, order, results.firstOfRecord(), followsFailure);
+  }
+
   private @Nullable Throwable findEarlierFailure(Tracked write) {
     lock.lock();
     try {
-      for (Tracked earlier : failed.headMap(write.number).values()) {
-        if (earlier.number < write.firstOfRecord) {
+      for (Tracked earlier : failed.headMap(write.place).values()) {
+        if (earlier.place.number < write.firstOfRecord) {
+          // A stage that recovers from a chained write's failure is seen only after the failure.
+          earlier.hasWithheld |= earlier.isChained() || !earlier.hasRunCallbacks;
           return earlier.failure;
         }
         if (holdsBack(earlier, write) && !(isRepeated && isFinal(earlier))) {
@@ -315,7 +476,10 @@ final class HandlerWrites extends HandlerScope {
     boolean hasSameOrder =
         (earlier.is(WriteOrder.Kind.PRODUCER) && write.is(WriteOrder.Kind.PRODUCER))
             || (Objects.equals(earlier.order, write.order) && !write.is(WriteOrder.Kind.NONE));
-    return !mayBeRetry && hasSameOrder && earlier.logId.equals(write.logId);
+    return !mayBeRetry
+        && !write.followsFailure
+        && hasSameOrder
+        && earlier.logId.equals(write.logId);
   }
 
   /** Whether a write would fail again, while the next write of its key may well succeed. */
@@ -332,7 +496,7 @@ final class HandlerWrites extends HandlerScope {
     try {
       change.run();
       hasBecomeIdle = file(write);
-      settled = write.settled == null || pending.containsKey(write.number) ? null : write.settled;
+      settled = write.isSettled() ? write.settled : null;
       waiting = waiter != null && waiter.isOver.getAsBoolean() ? waiter : null;
     } finally {
       lock.unlock();
@@ -351,12 +515,11 @@ final class HandlerWrites extends HandlerScope {
   /** Puts a write where its state belongs. Returns whether it was the last pending write. */
   private boolean file(Tracked write) {
     boolean wasIdle = pending.isEmpty();
-    boolean hasFailed = write.failure != null && !write.isRecovered;
-    boolean isPending = !write.isDecided || (hasFailed && write.recoveries > 0);
-    var unused = isPending ? pending.put(write.number, write) : pending.remove(write.number);
+    boolean isPending = !write.isSettled() || !write.hasRunCallbacks;
+    var unused = isPending ? pending.put(write.place, write) : pending.remove(write.place);
     if (write.failure != null) {
-      unused =
-          hasFailed && !isPending ? failed.put(write.number, write) : failed.remove(write.number);
+      boolean counts = write.hasFailed() && write.isSettled();
+      unused = counts ? failed.put(write.place, write) : failed.remove(write.place);
       hasFailures = !failed.isEmpty();
     }
     if (wasIdle == pending.isEmpty()) {
@@ -370,8 +533,8 @@ final class HandlerWrites extends HandlerScope {
 
   /** Whether a write from one number up to another, exclusive, is pending. Needs the lock. */
   private boolean isPending(long from, long to) {
-    Long first = pending.ceilingKey(from);
-    return first != null && first < to;
+    Place first = pending.ceilingKey(Place.first(from));
+    return first != null && first.number < to;
   }
 
   /**
@@ -472,7 +635,8 @@ final class HandlerWrites extends HandlerScope {
 
   /** Whether all writes before the given number have succeeded, or the handler has recovered. */
   boolean haveSucceededBefore(long number) {
-    return number == 0 || locked(() -> !isPending(0, number) && failed.lowerKey(number) == null);
+    return number == 0
+        || locked(() -> !isPending(0, number) && failed.lowerKey(Place.first(number)) == null);
   }
 
   boolean isPending() {
@@ -486,7 +650,7 @@ final class HandlerWrites extends HandlerScope {
     }
     lock.lock();
     try {
-      return failed.headMap(number).values().stream()
+      return failed.headMap(Place.first(number)).values().stream()
           .map(write -> new Failure(write.logId, Objects.requireNonNull(write.failure)))
           .findFirst()
           .orElse(null);
@@ -498,8 +662,12 @@ final class HandlerWrites extends HandlerScope {
   @Nullable Wait oldestWait() {
     lock.lock();
     try {
-      Tracked oldest = pending.isEmpty() ? null : pending.firstEntry().getValue();
-      return oldest == null ? null : new Wait(oldest.logId, oldest.sinceNanos);
+      return pending.values().stream()
+          .filter(write -> !write.isDecided)
+          .findFirst()
+          .or(() -> pending.values().stream().findFirst())
+          .map(oldest -> new Wait(oldest.logId, oldest.sinceNanos, oldest.isDecided))
+          .orElse(null);
     } finally {
       lock.unlock();
     }
@@ -533,7 +701,9 @@ final class HandlerWrites extends HandlerScope {
 
   private @Nullable String logAwaitedFor(long minNanos) {
     Wait wait = oldestWait();
-    return wait != null && timer.nowNanos() - wait.sinceNanos >= minNanos ? wait.logId : null;
+    return wait != null && !wait.isForCallback && timer.nowNanos() - wait.sinceNanos >= minNanos
+        ? wait.logId
+        : null;
   }
 
   /** Returns the log of the last failed write, if the handler has rethrown that write's failure. */

@@ -144,6 +144,14 @@ final class ResultOrder {
     return key == null ? WriteOrder.NONE : WriteOrder.ofKey(order.name());
   }
 
+  /** Returns the order of a chained write, which never waits, but stays behind a failure. */
+  static WriteOrder orderOfChained(WriteOrder order) {
+    if (order.kind() != WriteOrder.Kind.KEY && order.kind() != WriteOrder.Kind.REQUEST) {
+      return order;
+    }
+    return order.name() == null ? WriteOrder.NONE : WriteOrder.ofKey(order.name());
+  }
+
   private Set<Object> batchKeys() {
     if (keys == null) {
       List<ByteBuffer> all = records.stream().map(LogRecord::key).filter(Objects::nonNull).toList();

@@ -61,9 +61,7 @@ public final class Stalls {
       return null;
     }
     return ConsumerProblem.retryLater(
-        slice.position(),
-        wait.describe(),
-        nowNanos - wait.sinceNanos() >= Timings.SLOW_NANOS);
+        slice.position(), wait.describe(), nowNanos - wait.sinceNanos() >= Timings.SLOW_NANOS);
   }
 
   /** Returns the class of the root cause of a record's last failed attempt, or an empty string. */

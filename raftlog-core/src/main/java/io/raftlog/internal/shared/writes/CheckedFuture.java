@@ -14,7 +14,6 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,28 +21,43 @@ import org.jspecify.annotations.Nullable;
  * receives its failure. A callback that runs only after a success, as with {@code thenAccept}, is
  * no check, but checking the stage that it returns is. Thread-safe.
  *
- * <p>The future of a handler's write also reports how the handler may have <i>recovered</i> from a
- * failure: a wait has thrown, or the stage of {@code handle} or {@code exceptionally} has
- * succeeded.
- *
  * @param <T> the type of the result
  */
-public final class CheckedFuture<T extends @Nullable Object> extends CompletableFuture<T> {
-  private final Runnable onCheck;
-  private final HandlerScope.@Nullable Entry entry;
+public sealed class CheckedFuture<T extends @Nullable Object> extends CompletableFuture<T>
+    permits HandlerFuture {
+  final Runnable onCheck;
 
   /** The write whose own future this is; null for a dependent stage or a flush. */
   final @Nullable Write<?> write;
 
   /** Creates a future that runs {@code onCheck} at each check, on the checking thread. */
-  CheckedFuture(Runnable onCheck, HandlerScope.@Nullable Entry entry, @Nullable Write<?> write) {
+  CheckedFuture(Runnable onCheck, @Nullable Write<?> write) {
     this.write = write;
     this.onCheck = onCheck;
-    this.entry = entry;
   }
 
-  /** Adds one of raftlog's own callbacks to any future. This is not a check. */
+  /**
+   * Adds one of raftlog's own callbacks to any future. This is not a check, and a write that the
+   * callback causes belongs to no handler.
+   */
   public static void observe(CompletableFuture<?> future, Consumer<@Nullable Throwable> action) {
+    if (!(future instanceof HandlerFuture)) {
+      onOutcome(future, action);
+      return;
+    }
+    onOutcome(
+        future,
+        thrown -> {
+          WriteOwner owner = HandlerScope.replace(null);
+          try {
+            action.accept(thrown);
+          } finally {
+            var unused = HandlerScope.replace(owner);
+          }
+        });
+  }
+
+  private static void onOutcome(CompletableFuture<?> future, Consumer<@Nullable Throwable> action) {
     BiFunction<@Nullable Object, @Nullable Throwable, Boolean> callback =
         (value, thrown) -> {
           action.accept(thrown);
@@ -65,8 +79,11 @@ public final class CheckedFuture<T extends @Nullable Object> extends Completable
    */
   public static <T, U> CompletableFuture<U> map(CompletableFuture<T> future, Function<T, U> map) {
     CompletableFuture<U> stage = future.newIncompleteFuture();
-    CompletableFuture<U> mapped = future.thenApply(map);
-    observe(
+    CompletableFuture<U> mapped =
+        future instanceof CheckedFuture<T> checked
+            ? checked.mapUntracked(map)
+            : future.thenApply(map);
+    onOutcome(
         mapped,
         thrown -> {
           if (thrown == null) {
@@ -76,6 +93,10 @@ public final class CheckedFuture<T extends @Nullable Object> extends Completable
           }
         });
     return stage;
+  }
+
+  private <U> CompletableFuture<U> mapUntracked(Function<T, U> map) {
+    return super.thenApply(map);
   }
 
   /** Returns the failure of any future, or null if it has none so far. This is not a check. */
@@ -99,26 +120,16 @@ public final class CheckedFuture<T extends @Nullable Object> extends Completable
   /** Reports that the calling thread receives this future's failure. */
   void onThrown(Throwable cause) {
     onCheck.run();
-    if (entry != null) {
-      entry.thrown(cause);
-    }
   }
 
-  /** Adds a stage that can replace this future's failure with a value. */
-  private <U> CompletableFuture<U> recovering(Supplier<CompletableFuture<U>> addStage) {
+  /** Reports that this future's write was rejected, and that the calling thread retries it. */
+  void onRetried(Throwable cause) {
     onCheck.run();
-    CompletableFuture<U> stage = addStage.get();
-    HandlerScope.Entry call = entry;
-    if (call != null) {
-      call.recoveryBegan();
-      observe(stage, thrown -> call.recoveryEnded(thrown == null ? failureOf(this) : null));
-    }
-    return stage;
   }
 
   @Override
   public <U> CompletableFuture<U> newIncompleteFuture() {
-    return new CheckedFuture<>(onCheck, entry, null);
+    return new CheckedFuture<>(onCheck, null);
   }
 
   @Override
@@ -126,9 +137,6 @@ public final class CheckedFuture<T extends @Nullable Object> extends Completable
     boolean hasFailed = super.isCompletedExceptionally();
     if (hasFailed) {
       onCheck.run();
-      if (entry != null) {
-        entry.polled();
-      }
     }
     return hasFailed;
   }
@@ -164,11 +172,6 @@ public final class CheckedFuture<T extends @Nullable Object> extends Completable
     onCheck.run();
     try {
       return super.get(timeout, unit);
-    } catch (TimeoutException e) {
-      if (entry != null) {
-        entry.timedOut();
-      }
-      throw e;
     } catch (ExecutionException e) {
       onThrown(e);
       throw e;
@@ -210,53 +213,62 @@ public final class CheckedFuture<T extends @Nullable Object> extends Completable
 
   @Override
   public <U> CompletableFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> action) {
-    return recovering(() -> super.handle(action));
+    onCheck.run();
+    return super.handle(action);
   }
 
   @Override
   public <U> CompletableFuture<U> handleAsync(
       BiFunction<? super T, Throwable, ? extends U> action) {
-    return recovering(() -> super.handleAsync(action));
+    onCheck.run();
+    return super.handleAsync(action);
   }
 
   @Override
   public <U> CompletableFuture<U> handleAsync(
       BiFunction<? super T, Throwable, ? extends U> action, Executor executor) {
-    return recovering(() -> super.handleAsync(action, executor));
+    onCheck.run();
+    return super.handleAsync(action, executor);
   }
 
   @Override
   public CompletableFuture<T> exceptionally(Function<Throwable, ? extends T> action) {
-    return recovering(() -> super.exceptionally(action));
+    onCheck.run();
+    return super.exceptionally(action);
   }
 
   @Override
   public CompletableFuture<T> exceptionallyAsync(Function<Throwable, ? extends T> action) {
-    return recovering(() -> super.exceptionallyAsync(action));
+    onCheck.run();
+    return super.exceptionallyAsync(action);
   }
 
   @Override
   public CompletableFuture<T> exceptionallyAsync(
       Function<Throwable, ? extends T> action, Executor executor) {
-    return recovering(() -> super.exceptionallyAsync(action, executor));
+    onCheck.run();
+    return super.exceptionallyAsync(action, executor);
   }
 
   @Override
   public CompletableFuture<T> exceptionallyCompose(
       Function<Throwable, ? extends CompletionStage<T>> action) {
-    return recovering(() -> super.exceptionallyCompose(action));
+    onCheck.run();
+    return super.exceptionallyCompose(action);
   }
 
   @Override
   public CompletableFuture<T> exceptionallyComposeAsync(
       Function<Throwable, ? extends CompletionStage<T>> action) {
-    return recovering(() -> super.exceptionallyComposeAsync(action));
+    onCheck.run();
+    return super.exceptionallyComposeAsync(action);
   }
 
   @Override
   public CompletableFuture<T> exceptionallyComposeAsync(
       Function<Throwable, ? extends CompletionStage<T>> action, Executor executor) {
-    return recovering(() -> super.exceptionallyComposeAsync(action, executor));
+    onCheck.run();
+    return super.exceptionallyComposeAsync(action, executor);
   }
 
   /** Called when another future adopts this one's outcome, as in {@code thenCompose}. */

@@ -6,15 +6,33 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The call of a consumer group's handler that a thread is running. Every {@link Write} that the
- * thread begins belongs to that call, and the call's records are committed only when those writes
- * have an outcome. Thread-safe.
+ * thread begins belongs to that call, and so does every <i>chained</i> write, which a callback of
+ * such a write begins. The call's records are committed only when those writes have an outcome.
+ * Thread-safe.
  */
-public abstract class HandlerScope {
-  private static final ThreadLocal<@Nullable HandlerScope> CURRENT = new ThreadLocal<>();
+public abstract class HandlerScope implements WriteOwner {
+  private static final ThreadLocal<@Nullable WriteOwner> CURRENT = new ThreadLocal<>();
 
-  /** What a handler's call learns about one of its writes. Any thread may call these methods. */
-  public interface Entry {
-    HandlerScope scope();
+  /**
+   * What a handler's call learns about one of its writes or callbacks. The call waits until the
+   * entry is decided and has run its callbacks. Any thread may call these methods.
+   */
+  public interface Entry extends WriteOwner {
+    String logId();
+
+    /** Identifies the writes that must stay in order with this write; null if there are none. */
+    @Nullable Object sequence();
+
+    /**
+     * Runs the entry's callbacks, whose writes are chained to it. Returns the result of the work.
+     */
+    <T extends @Nullable Object> T runCallbacks(Supplier<T> work);
+
+    /** Reports that a callback has thrown, which counts only if a call to a log has failed. */
+    void callbackFailed(Throwable thrown);
+
+    /** Ends an entry that has appended nothing, and runs no callback. */
+    void discard();
 
     /** Completes when the write has an outcome, and no callback may still recover from it. */
     CompletableFuture<?> settled();
@@ -41,27 +59,32 @@ public abstract class HandlerScope {
     void recoveryEnded(@Nullable Throwable replaced);
   }
 
-  /** Returns the calling thread's scope; null unless the thread is running a handler. */
+  /** Returns the calling thread's scope; null unless it is running a handler, and no callback. */
   public static @Nullable HandlerScope current() {
+    return CURRENT.get() instanceof HandlerScope scope ? scope : null;
+  }
+
+  /** Returns the owner of the calling thread's writes, or null if they belong to no handler. */
+  public static @Nullable WriteOwner owner() {
     return CURRENT.get();
   }
 
-  /** Sets the calling thread's scope, and returns the previous one, which the caller restores. */
-  public static @Nullable HandlerScope replace(@Nullable HandlerScope scope) {
-    HandlerScope previous = CURRENT.get();
-    if (scope != null || previous != null) {
-      CURRENT.set(scope);
+  /** Sets the calling thread's owner, and returns the previous one, which the caller restores. */
+  public static @Nullable WriteOwner replace(@Nullable WriteOwner owner) {
+    WriteOwner previous = CURRENT.get();
+    if (owner != null || previous != null) {
+      CURRENT.set(owner);
     }
     return previous;
   }
 
   /** Runs raftlog's own work, whose writes belong to no handler, on the calling thread. */
   public static <T extends @Nullable Object> T outside(Supplier<T> work) {
-    HandlerScope scope = replace(null);
+    WriteOwner owner = replace(null);
     try {
       return work.get();
     } finally {
-      var unused = replace(scope);
+      var unused = replace(owner);
     }
   }
 
@@ -76,19 +99,11 @@ public abstract class HandlerScope {
     if (scope == null) {
       return () -> {};
     }
-    Entry wait = scope.add(logId, null);
-    return () -> wait.decided(null);
+    return scope.add(logId, null)::discard;
   }
 
   /** See {@link io.raftlog.ConsumeHandler#attempt}. */
   public abstract int attempt();
-
-  /**
-   * Adds a write, and waits for the earlier writes that it must follow.
-   *
-   * @param order null for a wait that appends nothing
-   */
-  protected abstract Entry add(String logId, @Nullable WriteOrder order);
 
   /** Ends a wait of the handler's thread with an exception, if the slice is being given up. */
   public abstract void throwIfReleased();

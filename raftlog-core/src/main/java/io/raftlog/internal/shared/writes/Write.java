@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * knows the call's outcome, which the caller's future cannot tell, because the caller may complete
  * or cancel that future. Thread-safe.
  *
- * <p>The constructor adds the write to the {@link HandlerScope} of the calling thread, if any. The
+ * <p>The constructor adds the write to the {@link WriteOwner} of the calling thread, if any. The
  * write then passes through its {@link Phase}s, and each step asserts the phase that it leaves.
  *
  * <p>Most calls need only {@link Writes#start}, which takes these steps.
@@ -76,9 +76,12 @@ public final class Write<T extends @Nullable Object> {
   /** Begins a write. In a handler, this waits for the earlier writes that it must follow. */
   public Write(WriteAccount account, String logId, WriteOrder order) {
     this.account = account;
-    HandlerScope scope = HandlerScope.current();
-    this.entry = scope == null ? null : scope.add(logId, order);
-    this.future = new CheckedFuture<>(this::check, entry, this);
+    WriteOwner owner = HandlerScope.owner();
+    this.entry = owner == null ? null : owner.add(logId, order);
+    this.future =
+        entry == null
+            ? new CheckedFuture<>(this::check, this)
+            : new HandlerFuture<>(this::check, entry, this, null);
   }
 
   /**
@@ -99,7 +102,7 @@ public final class Write<T extends @Nullable Object> {
         return called;
       }
       if (called instanceof CheckedFuture<?> checked) {
-        checked.onThrown(thrown);
+        checked.onRetried(thrown);
       }
       return null;
     } finally {
@@ -122,7 +125,7 @@ public final class Write<T extends @Nullable Object> {
 
   /** Identifies the handler's writes to which this write belongs; null outside a handler. */
   public @Nullable Object sequence() {
-    return entry == null ? null : entry.scope();
+    return entry == null ? null : entry.sequence();
   }
 
   /** Completes when the {@link #obstacle} of later writes accounts for this write's outcome. */
@@ -207,6 +210,9 @@ public final class Write<T extends @Nullable Object> {
   public void discard() {
     require(phase != Phase.DECIDED, "discarded");
     decide(null);
+    if (entry != null) {
+      entry.discard();
+    }
   }
 
   /** Announces {@link #succeed} while its callback may still be queued. Does not block. */

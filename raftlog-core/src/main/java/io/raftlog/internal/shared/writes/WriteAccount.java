@@ -183,7 +183,7 @@ public final class WriteAccount {
     lock.lock();
     try {
       long covered = calls;
-      return new CheckedFuture<>(() -> reportUpTo(covered), null, null);
+      return new CheckedFuture<>(() -> reportUpTo(covered), null);
     } finally {
       lock.unlock();
     }

@@ -10,6 +10,7 @@ import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.RedactedException;
 import io.raftlog.internal.shared.deadletters.DeadLetterSource;
 import io.raftlog.internal.shared.writes.HandlerScope;
+import io.raftlog.internal.shared.writes.WriteOwner;
 import io.raftlog.spring.PayloadConverter;
 import io.raftlog.spring.RaftLogHandler;
 import io.raftlog.spring.RaftLogListener;
@@ -284,7 +285,7 @@ public record ListenerMethod(
   /** Waits outside the handler's scope, where a failure would count as seen by the listener. */
   private static void await(CompletionStage<?> stage)
       throws InterruptedException, ExecutionException {
-    HandlerScope scope = HandlerScope.replace(null);
+    WriteOwner scope = HandlerScope.replace(null);
     try {
       ModuleWaits.get(stage.toCompletableFuture());
     } finally {

@@ -3,6 +3,7 @@ package io.raftlog.simulation.operations;
 import io.raftlog.BackpressureException;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.ConsumerFeed;
+import io.raftlog.Events;
 import io.raftlog.Failure;
 import io.raftlog.LogRecord;
 import io.raftlog.Message;
@@ -41,6 +42,8 @@ final class Pipeline {
   /** The call with which the handler writes. */
   enum Call {
     REQUEST,
+    /** A request in the callback of another request, which stores a draft of the result. */
+    CHAINED,
     SEND,
     /** {@link Producer#append}, which a full log rejects. */
     APPEND,
@@ -49,6 +52,10 @@ final class Pipeline {
 
     boolean needsProducer() {
       return this == SEND || this == APPEND;
+    }
+
+    boolean isRequest() {
+      return this == REQUEST || this == CHAINED;
     }
   }
 
@@ -148,7 +155,7 @@ final class Pipeline {
 
   /** Stops a process's producer, by registering its id in another process. */
   void fence(Instance victim, Instance other) {
-    if (call != Call.REQUEST) {
+    if (!call.isRequest()) {
       var unused = other.log(target).producer(producerId(victim)).thenAccept(rivals::add);
     }
   }
@@ -174,11 +181,22 @@ final class Pipeline {
                 ? produce(stage, producer, message)
                 : call == Call.TEMPLATE
                     ? templateOf(stage).append(List.of(message))
-                    : stage.process.events(target).appendRequest(result, message);
+                    : request(stage, result, message);
         watch(stage, record, result, write);
         var unused = addCallback(callback, write, result);
       }
     }
+  }
+
+  private CompletableFuture<?> request(Stage stage, String result, Message message) {
+    Events events = stage.process.events(target);
+    if (call == Call.REQUEST) {
+      return events.appendRequest(result, message);
+    }
+    String draft = "draft of " + result;
+    return events
+        .appendRequest(draft, Message.ofText(draft))
+        .thenCompose(offset -> events.appendRequest(result, message));
   }
 
   /** Compares a new write with the process's writes in flight, and follows it to its outcome. */
@@ -302,7 +320,7 @@ final class Pipeline {
     for (LogRecord record : stored) {
       Long first = firstCopies.putIfAbsent(record.text(), record.offset());
       require(
-          first == null || call != Call.REQUEST || !record.text().startsWith(name),
+          first == null || !call.isRequest() || !record.text().startsWith(name),
           "RequestsAreStoredOnce",
           "\"%s\" is at the offsets %s and %s".formatted(record.text(), first, record.offset()));
     }
@@ -330,7 +348,7 @@ final class Pipeline {
       }
     }
     require(
-        hasOverlapped || (hasTotalOrder() && call == Call.REQUEST),
+        hasOverlapped || (hasTotalOrder() && call.isRequest()),
         "WritesOverlap",
         "no slice ever had two writes in flight");
   }

@@ -55,6 +55,7 @@ public final class PipelineScenario {
         List.of(
             new Pipeline(world, site, Pipeline.Call.REQUEST, false, TARGET),
             new Pipeline(world, site, Pipeline.Call.REQUEST, true, TARGET),
+            new Pipeline(world, site, Pipeline.Call.CHAINED, random.chance(0.5), TARGET),
             new Pipeline(
                 world,
                 site,

@@ -39,7 +39,8 @@ public final class DeliveryRaces {
     ConsumeCall call = callOf(Handling.ofRecords(record -> lastHandled.set(record.offset())));
     Slice slice = new Slice(call, 0, 1);
     slice.received(records(), RECORDS, () -> {});
-    Delivery delivery = new Delivery(call, slice, slice.nextRecords(), new MissingLogs(call), () -> {});
+    Delivery delivery =
+        new Delivery(call, slice, slice.nextRecords(), new MissingLogs(call), () -> {});
     AtomicLong expectedPosition = new AtomicLong(RECORDS);
     CompletableFuture<Void> monitored = new CompletableFuture<>();
 
