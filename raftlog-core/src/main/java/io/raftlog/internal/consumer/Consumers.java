@@ -13,7 +13,7 @@ import io.raftlog.internal.consumer.call.ConsumerPorts;
 import io.raftlog.internal.consumer.call.Handling;
 import io.raftlog.internal.consumer.call.Timings;
 import io.raftlog.internal.consumer.deadletters.DeadLetters;
-import io.raftlog.internal.consumer.delivery.SuspectCalls;
+import io.raftlog.internal.consumer.failures.SuspectCalls;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.port.LogPort;
 import io.raftlog.internal.replica.port.ReplicaConfig;

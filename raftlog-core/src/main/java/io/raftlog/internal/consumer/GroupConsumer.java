@@ -19,7 +19,7 @@ import io.raftlog.internal.consumer.delivery.Slice;
 import io.raftlog.internal.consumer.delivery.SliceOwner;
 import io.raftlog.internal.consumer.delivery.SliceReads;
 import io.raftlog.internal.consumer.delivery.SliceWork;
-import io.raftlog.internal.consumer.delivery.SuspectCalls;
+import io.raftlog.internal.consumer.failures.SuspectCalls;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.port.LogPort;
 import io.raftlog.internal.replica.tables.GroupMarks;

@@ -8,7 +8,7 @@ import io.raftlog.ReadOptions;
 import io.raftlog.StartAt;
 import io.raftlog.TooManySubscriptionsException;
 import io.raftlog.internal.consumer.call.ConsumerPorts;
-import io.raftlog.internal.consumer.delivery.StoredWaits;
+import io.raftlog.internal.consumer.failures.StoredWaits;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.ControlRun.Seek.Mode;
 import io.raftlog.internal.format.entry.KeyProgress;

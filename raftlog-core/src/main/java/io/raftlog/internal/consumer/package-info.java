@@ -17,7 +17,8 @@
  * </ol>
  *
  * <p>This package connects the parts. Steps 1 and 2 use {@code assignment}, and steps 3 to 5 use
- * {@code delivery}, which uses {@code deadletters}. All of them use {@code call}.
+ * {@code delivery}, which uses {@code failures}, {@code keys}, {@code writes} and {@code
+ * deadletters}. All of them use {@code call}.
  *
  * <p>Safety depends only on the fencing that claims provide. Leases and assignments live in memory,
  * and only keep the instances from working on one slice concurrently. {@code Timings} has all fixed

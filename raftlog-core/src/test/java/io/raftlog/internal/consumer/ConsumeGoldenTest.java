@@ -9,7 +9,7 @@ import io.raftlog.NodeId;
 import io.raftlog.ProblemKind;
 import io.raftlog.internal.consumer.assignment.ConsumerHeartbeat;
 import io.raftlog.internal.consumer.assignment.GroupMember;
-import io.raftlog.internal.consumer.delivery.AttemptMarker;
+import io.raftlog.internal.consumer.failures.AttemptMarker;
 import io.raftlog.internal.format.entry.GoldenBytes;
 import io.raftlog.internal.format.entry.MalformedEntryException;
 import io.raftlog.internal.format.entry.ProducerId;

@@ -9,7 +9,7 @@ import io.raftlog.Message;
 import io.raftlog.RaftLog;
 import io.raftlog.RaftLogNode;
 import io.raftlog.StartAt;
-import io.raftlog.internal.consumer.delivery.AttemptMarker;
+import io.raftlog.internal.consumer.failures.AttemptMarker;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.port.LogPort;

@@ -1,6 +1,7 @@
 package io.raftlog.internal.consumer.delivery;
 
 import io.raftlog.LogRecord;
+import io.raftlog.internal.consumer.keys.WaitingKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

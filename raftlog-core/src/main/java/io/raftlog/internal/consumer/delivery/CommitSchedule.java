@@ -101,7 +101,7 @@ public final class CommitSchedule {
    *   <li>The slice has a failing record. An operator can skip the record only once the committed
    *       offset has reached it.
    *   <li>The slice was just claimed, and may be redelivering a record that crashed the previous
-   *       owner. {@link Attempts} can identify such a record only if it is near the committed
+   *       owner. {@code Attempts} can identify such a record only if it is near the committed
    *       offset.
    * </ul>
    */

@@ -1,9 +1,10 @@
 package io.raftlog.internal.consumer.delivery;
 
-import static io.raftlog.internal.consumer.delivery.WaitingKeys.NONE_DUE;
+import static io.raftlog.internal.consumer.keys.WaitingKeys.NONE_DUE;
 
 import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.consumer.call.Timings;
+import io.raftlog.internal.consumer.keys.WaitingKeys;
 import java.util.function.LongPredicate;
 
 /**
@@ -13,7 +14,7 @@ import java.util.function.LongPredicate;
  * <p>While both have work, the front and the pass take turns. A turn lasts at least until the
  * cursor has advanced, so that slow reads cannot stop both. After a slow pass, the front gets equal
  * time. A new owner begins with the pass, so that a waiting record that crashes the process does so
- * before the slice commits anything else, and {@link Attempts} can find it.
+ * before the slice commits anything else, and {@code Attempts} can find it.
  *
  * <p>Most retries wait again. A pass therefore reads one record at a time, until a record succeeds.
  */

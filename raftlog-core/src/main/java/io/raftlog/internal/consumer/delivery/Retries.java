@@ -12,6 +12,8 @@ import io.raftlog.UnfitInstanceException;
 import io.raftlog.internal.consumer.call.ApplicationFrame;
 import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.consumer.call.Timings;
+import io.raftlog.internal.consumer.failures.AttemptMarker;
+import io.raftlog.internal.consumer.failures.FailureRule;
 import io.raftlog.internal.shared.Causes;
 import io.raftlog.internal.shared.ShutdownAware;
 import io.raftlog.internal.support.ConsumerProblem;
@@ -299,7 +301,7 @@ public final class Retries {
     }
   }
 
-  /** Ends a wait that a resume cannot find in the log; see {@link LongWait}. */
+  /** Ends a wait that a resume cannot find in the log; see {@code LongWait}. */
   void endWaitIfResumed(Slice slice) {
     long offset = slice.position();
     AttemptMarker stored = slice.claim.storedMarkerAt(offset);

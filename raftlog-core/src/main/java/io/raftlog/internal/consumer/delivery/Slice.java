@@ -3,6 +3,11 @@ package io.raftlog.internal.consumer.delivery;
 import io.raftlog.Header;
 import io.raftlog.LogRecord;
 import io.raftlog.internal.consumer.call.ConsumeCall;
+import io.raftlog.internal.consumer.failures.Attempts;
+import io.raftlog.internal.consumer.failures.BatchLimit;
+import io.raftlog.internal.consumer.failures.LongWait;
+import io.raftlog.internal.consumer.keys.WaitingKeys;
+import io.raftlog.internal.consumer.writes.HandlerWrites;
 import io.raftlog.internal.support.ConsumerProblem;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -84,9 +89,6 @@ public final class Slice {
   }
 
   static final State IDLE = new Idle();
-
-  /** The maximum size of the keys, headers and payloads in a batch of several records. */
-  static final int MAX_BATCH_BYTES = 4 << 20;
 
   public final int index;
   final int count;
@@ -269,7 +271,7 @@ public final class Slice {
     for (Chunk chunk : chunks) {
       for (LogRecord record : chunk.records()) {
         bytes += bytesOf(record);
-        if (batch.size() == maxBatch || (bytes > MAX_BATCH_BYTES && !batch.isEmpty())) {
+        if (batch.size() == maxBatch || (bytes > BatchLimit.MAX_BATCH_BYTES && !batch.isEmpty())) {
           return batch;
         }
         batch.add(record);

@@ -3,6 +3,7 @@ package io.raftlog.internal.consumer.delivery;
 import io.raftlog.Batch;
 import io.raftlog.LogRecord;
 import io.raftlog.internal.consumer.call.ConsumeCall;
+import io.raftlog.internal.consumer.writes.HandlerWrites;
 import io.raftlog.internal.shared.BatchHistory;
 import io.raftlog.internal.shared.BatchProgress;
 import io.raftlog.internal.shared.StoreBatch;

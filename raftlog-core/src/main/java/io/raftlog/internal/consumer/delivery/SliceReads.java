@@ -8,6 +8,7 @@ import io.raftlog.ReadOptions;
 import io.raftlog.ReadResult;
 import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.consumer.call.Timings;
+import io.raftlog.internal.consumer.keys.OldSlices;
 import io.raftlog.internal.replica.memory.ReadLease;
 import io.raftlog.internal.shared.ModuleWaits;
 import io.raftlog.internal.shared.RateLimit;
@@ -49,8 +50,8 @@ import org.jspecify.annotations.Nullable;
  *       no consumer has that many slices.
  * </ul>
  *
- * <p>A read for slices that are all in a {@linkplain WaitingKeys pass} names the keys of those
- * passes, so that a member with a key index reads only their records.
+ * <p>A read for slices that are all in a {@code WaitingKeys pass} names the keys of those passes,
+ * so that a member with a key index reads only their records.
  *
  * <p>A batch can span several reads. A slice reads ahead until it has two full batches, within the
  * consumer's {@link #READ_AHEAD_BYTES}, and a read for more slices requests more records. New

@@ -2,6 +2,7 @@ package io.raftlog.internal.consumer.delivery;
 
 import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.consumer.call.Timings;
+import io.raftlog.internal.consumer.failures.AttemptMarker;
 import io.raftlog.internal.support.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

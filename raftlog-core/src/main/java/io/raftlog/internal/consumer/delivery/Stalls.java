@@ -3,6 +3,7 @@ package io.raftlog.internal.consumer.delivery;
 import io.raftlog.ConsumeOptions;
 import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.consumer.call.Timings;
+import io.raftlog.internal.consumer.writes.HandlerWrites;
 import io.raftlog.internal.support.ConsumerProblem;
 import java.time.Instant;
 import java.util.OptionalLong;

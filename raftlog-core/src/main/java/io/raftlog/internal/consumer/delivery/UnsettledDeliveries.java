@@ -1,5 +1,6 @@
 package io.raftlog.internal.consumer.delivery;
 
+import io.raftlog.internal.consumer.writes.HandlerWrites;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

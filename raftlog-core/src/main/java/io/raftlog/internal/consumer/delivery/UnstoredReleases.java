@@ -1,6 +1,7 @@
 package io.raftlog.internal.consumer.delivery;
 
 import io.raftlog.internal.consumer.call.ConsumeCall;
+import io.raftlog.internal.consumer.failures.AttemptMarker;
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.replica.tables.Subscribed;

@@ -136,7 +136,7 @@ public final class ConsumerMutants {
               Mutant.of(
                   "a waiting key does not note its later records",
                   "those records are lost",
-                  "consumer/delivery/KeySchedule.java",
+                  "consumer/keys/KeySchedule.java",
                   "if (offset > key.last) {",
                   "if (offset > key.last && key.isInPass()) {"),
               Mutant.of(

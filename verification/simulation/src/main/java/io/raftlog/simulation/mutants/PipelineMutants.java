@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 
 /** Bugs in the tracking of a handler's writes. */
 public final class PipelineMutants {
-  private static final String WRITES = "consumer/delivery/HandlerWrites.java";
+  private static final String WRITES = "consumer/writes/HandlerWrites.java";
   private static final String QUEUE = "events/RequestQueue.java";
 
   public static final List<Mutant> ALL =
@@ -74,7 +74,7 @@ public final class PipelineMutants {
               Mutant.of(
                   "every failed write uses an attempt",
                   "an outage of the target log makes dead letters",
-                  "consumer/delivery/WriteFaults.java",
+                  "consumer/writes/WriteFaults.java",
                   "if (concernsRecord(own)) {",
                   "if (true) {"))
           .map(Mutant::andRunsPipelines)

@@ -7,6 +7,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.consumer.call.ConsumerPorts;
 import io.raftlog.internal.consumer.call.Handling;
+import io.raftlog.internal.consumer.writes.MissingLogs;
 import io.raftlog.internal.format.entry.SubscriptionId;
 import io.raftlog.internal.port.LogPort;
 import io.raftlog.internal.replica.tables.PositionTable;

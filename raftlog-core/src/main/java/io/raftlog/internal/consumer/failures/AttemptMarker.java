@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.failures;
 
 /**
  * The delivery state of the record at a slice's committed offset: its number of attempts, and any
@@ -76,11 +76,11 @@ public record AttemptMarker(Kind kind, int attempts, long dueMillis) {
   }
 
   /** Whether this marker describes a backoff or a requested wait that has not ended. */
-  boolean isPendingWait(long nowMillis) {
+  public boolean isPendingWait(long nowMillis) {
     return isWait() && dueMillis > nowMillis;
   }
 
-  boolean isWait() {
+  public boolean isWait() {
     return kind == Kind.BACKOFF || kind == Kind.POSTPONED;
   }
 
@@ -89,7 +89,7 @@ public record AttemptMarker(Kind kind, int attempts, long dueMillis) {
    * with its claim. The result never describes a wait, because a wait leaves only 10 random bits in
    * the nonce, and competing claims need all 30.
    */
-  AttemptMarker afterClaim(boolean hasBacklog, long nowMillis) {
+  public AttemptMarker afterClaim(boolean hasBacklog, long nowMillis) {
     if (kind != Kind.CLEAN && !isWait()) {
       return this;
     }

@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

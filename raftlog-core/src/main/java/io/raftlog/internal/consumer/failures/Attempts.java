@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.failures;
 
 import io.raftlog.ProblemKind;
 import io.raftlog.internal.consumer.call.ConsumeCall;
@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the delivery attempts for the next record of a {@link Slice}, including the attempts made
+ * Counts the delivery attempts for the next record of a {@code Slice}, including the attempts made
  * by the slice's earlier owners. Used only by the serial tasks of its {@code GroupConsumer}.
  *
  * <p>Successful attempts are not written to the log, so finding the record that crashes a process
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The suspicion against a record ends when a call with it returns or throws. A close that stops
  * waiting for a call still stores a clean marker, provided that a majority is running.
  */
-final class Attempts {
+public final class Attempts {
   /** The number of records that are suspect after a crash, or the batch size if that is larger. */
   private static final int SUSPECT_RECORDS = 256;
 
@@ -124,7 +124,7 @@ final class Attempts {
   /** No further marker is needed until this many suspect records have succeeded. */
   private int coveredSuspects;
 
-  Attempts(ConsumeCall call) {
+  public Attempts(ConsumeCall call) {
     this.call = call;
   }
 
@@ -132,13 +132,13 @@ final class Attempts {
    * Discards the history of a record whose key begins to wait. The call counts as a success of a
    * suspect record, or every retry of the key would store its attempt in the log.
    */
-  void parked(long offset) {
+  public void parked(long offset) {
     succeededSuspects += isExamining(offset) ? 1 : 0;
     last = new RecordHistory(-1);
   }
 
   /** Whether the slice must stay at a record that has failed, or that it could not read. */
-  boolean isFailing(long offset) {
+  public boolean isFailing(long offset) {
     return problem(offset) != null || hasCrashed(offset);
   }
 
@@ -154,7 +154,7 @@ final class Attempts {
    * Continues from the marker of the slice's previous owner: restores the record's attempt count,
    * and marks the next records as suspect if that owner may have crashed.
    */
-  void inherit(AttemptMarker marker, long offset) {
+  public void inherit(AttemptMarker marker, long offset) {
     RecordHistory tried = at(offset);
     if (marker.kind() == AttemptMarker.Kind.WORKING
         || marker.kind() == AttemptMarker.Kind.CALLING) {
@@ -191,7 +191,7 @@ final class Attempts {
    * Whether the slice is still looking for a record that may have crashed its previous owner. Its
    * records are then delivered alone or in small batches.
    */
-  boolean isExamining(long offset) {
+  public boolean isExamining(long offset) {
     return offset < suspectUntil
         && succeededSuspects < Math.max(SUSPECT_RECORDS, call.handling().maxRecords());
   }
@@ -200,7 +200,7 @@ final class Attempts {
    * Whether the attempt must be stored before the handler gets this record, because it may crash
    * the process.
    */
-  boolean isSuspect(long offset) {
+  public boolean isSuspect(long offset) {
     return isExamining(offset)
         && succeededSuspects >= coveredSuspects
         && !(last.offset == offset && last.ending == Ending.SURVIVED);
@@ -210,7 +210,7 @@ final class Attempts {
    * Marks a record as no longer suspect, because its handler call failed without crashing the
    * process.
    */
-  void survived(long offset) {
+  public void survived(long offset) {
     RecordHistory tried = at(offset);
     if (tried.ending == Ending.CRASHED) {
       // Leave at least one attempt, so that the earlier crashes alone do not send the record to the
@@ -221,7 +221,7 @@ final class Attempts {
   }
 
   /** Returns the maximum number of suspect records for the next handler call. */
-  int suspectsPerCall(long offset) {
+  public int suspectsPerCall(long offset) {
     if (succeededSuspects < coveredSuspects && failedAttempts(offset) == 0) {
       return coveredSuspects - succeededSuspects;
     }
@@ -239,7 +239,7 @@ final class Attempts {
   }
 
   /** Returns the marker to store before a delivery that begins with a suspect record. */
-  AttemptMarker markerForDelivery(long offset, int records) {
+  public AttemptMarker markerForDelivery(long offset, int records) {
     return records > 1 || sharesMarkers()
         ? new AttemptMarker(AttemptMarker.Kind.WORKING, 0)
         : new AttemptMarker(AttemptMarker.Kind.CALLING, failedAttempts(offset) + 1);
@@ -249,7 +249,7 @@ final class Attempts {
     return succeededSuspects >= SMALL_BATCH && markerWriteNanos >= Timings.SLOW_NANOS;
   }
 
-  void markerStored(long nanos) {
+  public void markerStored(long nanos) {
     if (sharesMarkers()) {
       coveredSuspects = 2 * succeededSuspects;
     }
@@ -257,7 +257,7 @@ final class Attempts {
   }
 
   /** Counts the handled records of a delivery that began at an offset, if they were examined. */
-  void succeeded(long offset, int records, long nanos) {
+  public void succeeded(long offset, int records, long nanos) {
     if (isExamining(offset)) {
       succeededSuspects += records;
       succeededSuspectsNanos += nanos;
@@ -265,25 +265,25 @@ final class Attempts {
   }
 
   /** Whether the process ended or lost its lease during the last attempt for a record. */
-  boolean hasCrashed(long offset) {
+  public boolean hasCrashed(long offset) {
     return last.offset == offset && last.ending == Ending.CRASHED;
   }
 
-  int failedAttempts(long offset) {
+  public int failedAttempts(long offset) {
     return last.offset == offset ? last.failedAttempts : 0;
   }
 
-  int consecutiveFailures(long offset) {
+  public int consecutiveFailures(long offset) {
     return last.offset == offset ? last.consecutiveFailures : 0;
   }
 
   /** Whether the record goes to the dead-letter log if its next attempt fails. */
-  boolean isLastAttempt(long offset) {
+  public boolean isLastAttempt(long offset) {
     return call.options().deadLetters().isPresent()
         && failedAttempts(offset) + 1 >= call.options().attempts();
   }
 
-  boolean areExhausted(long offset) {
+  public boolean areExhausted(long offset) {
     int limit = call.options().attempts();
     return failedAttempts(offset)
         >= (hasCrashed(offset)
@@ -292,7 +292,7 @@ final class Attempts {
   }
 
   /** Returns the exception to report in the headers of the dead-letter record. */
-  Throwable cause(long offset) {
+  public Throwable cause(long offset) {
     return Objects.requireNonNullElseGet(
         at(offset).cause,
         () ->
@@ -305,7 +305,7 @@ final class Attempts {
    * Counts a failed handler call that had a single record. A failure that must not be retried uses
    * up all remaining attempts.
    */
-  void failed(long offset, Throwable cause, String text, boolean mayRetry) {
+  public void failed(long offset, Throwable cause, String text, boolean mayRetry) {
     RecordHistory tried = at(offset);
     tried.failedAttempts = mayRetry ? tried.failedAttempts + 1 : call.options().attempts();
     tried.cause = cause;
@@ -339,7 +339,7 @@ final class Attempts {
    *
    * @param records the number of records that the application received in the postponed call
    */
-  void waitRequested(long offset, String reason, long nanos, int records) {
+  public void waitRequested(long offset, String reason, long nanos, int records) {
     RecordHistory tried = at(offset);
     tried.requestedWaits++;
     ConsumerProblem problem = retryLater(tried, reason, nanos);
@@ -357,34 +357,34 @@ final class Attempts {
   }
 
   /** Records a failure that does not count as an attempt. */
-  void postponed(long offset, @Nullable ConsumerProblem problem) {
+  public void postponed(long offset, @Nullable ConsumerProblem problem) {
     RecordHistory tried = at(offset);
     tried.consecutiveFailures++;
     tried.problem = problem;
   }
 
   /** Remembers a wait that the next owner must continue. */
-  void waits(long offset, AttemptMarker.Kind kind, long dueMillis) {
+  public void waits(long offset, AttemptMarker.Kind kind, long dueMillis) {
     RecordHistory tried = at(offset);
     tried.waitKind = kind;
     tried.dueMillis = dueMillis;
   }
 
   /** Returns the wall-clock time at which a record's last wait ends, or 0 if it has had none. */
-  long dueMillis(long offset) {
+  public long dueMillis(long offset) {
     return last.offset == offset ? last.dueMillis : 0;
   }
 
-  String rootCause(long offset) {
+  public String rootCause(long offset) {
     return last.offset == offset ? last.rootCause : "";
   }
 
-  @Nullable ConsumerProblem problem(long offset) {
+  public @Nullable ConsumerProblem problem(long offset) {
     return last.offset == offset ? last.problem : null;
   }
 
   /** Returns the marker to store for the next owner while no handler call is running. */
-  AttemptMarker marker(long offset) {
+  public AttemptMarker marker(long offset) {
     int used = failedAttempts(offset);
     if (hasCrashed(offset)) {
       return new AttemptMarker(AttemptMarker.Kind.CALLING, used);

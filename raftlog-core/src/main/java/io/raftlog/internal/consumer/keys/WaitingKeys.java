@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.keys;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The slice keeps its one cursor. At the <i>front</i>, which is the offset {@link #ahead}, the
  * slice skips the records of waiting keys. When a key is due, the cursor goes back, and a
- * <i>pass</i> delivers the records of all due keys in log order. {@link KeyTurns} moves the cursor.
+ * <i>pass</i> delivers the records of all due keys in log order. {@code KeyTurns} moves the cursor.
  *
  * <p>Records are {@linkplain #select(List) selected} when they are read. The slice must therefore
  * select its buffered records again whenever a key begins to wait, and discard them whenever a key
  * joins or leaves a pass.
  */
-final class WaitingKeys {
+public final class WaitingKeys {
   /** The result of {@link #firstDue} if no key is due. */
-  static final long NONE_DUE = -1;
+  public static final long NONE_DUE = -1;
 
   /** What the status shows: the oldest waiting record, and the number of keys. */
   private record Summary(KeySchedule.Oldest oldest, int keys, @Nullable String limit) {}
@@ -60,32 +60,32 @@ final class WaitingKeys {
   private @Nullable Summary summary;
   private @Nullable ConsumerProblem problem;
 
-  WaitingKeys(ConsumeCall call, SubscriptionId slice) {
+  public WaitingKeys(ConsumeCall call, SubscriptionId slice) {
     this.call = call;
     this.slice = slice.sliceIndex();
     this.limit = new KeyLimit(call, slice);
   }
 
-  static long hashOf(LogRecord record) {
+  public static long hashOf(LogRecord record) {
     return Slicing.hashOf(record.key(), record.offset());
   }
 
   /** Whether a key waits, or the cursor has yet to return to the front after the last pass. */
-  boolean isActive() {
+  public boolean isActive() {
     return ahead > 0;
   }
 
-  long ahead() {
+  public long ahead() {
     return ahead;
   }
 
   /** Whether no further key may wait, so that the slice takes no records at the front. */
-  boolean isFull() {
+  public boolean isFull() {
     return reachedLimit != null;
   }
 
   /** Must be called when the consumer releases the slice. */
-  void close() {
+  public void close() {
     run(limit::close);
   }
 
@@ -94,7 +94,7 @@ final class WaitingKeys {
    *
    * @param resume the offset at which the slice begins
    */
-  void load(@Nullable KeyProgress stored, long resume) {
+  public void load(@Nullable KeyProgress stored, long resume) {
     run(
         () -> {
           keys.clear();
@@ -116,7 +116,7 @@ final class WaitingKeys {
   }
 
   /** Returns the records of a read that must be delivered now, and notes the records that wait. */
-  List<LogRecord> select(List<LogRecord> records) {
+  public List<LogRecord> select(List<LogRecord> records) {
     return isActive() ? get(() -> selectLocked(records)) : records;
   }
 
@@ -131,7 +131,7 @@ final class WaitingKeys {
   }
 
   /** Repeats the selection for a record whose key has just begun to wait. */
-  boolean select(LogRecord record) {
+  public boolean select(LogRecord record) {
     return get(() -> keys.select(record, ahead));
   }
 
@@ -141,7 +141,7 @@ final class WaitingKeys {
    *
    * @param seek the index of the log's last seek before the handler was called
    */
-  boolean park(LogRecord record, long nanos, String reason, long seek) {
+  public boolean park(LogRecord record, long nanos, String reason, long seek) {
     return get(
         () -> {
           advance(record.offset());
@@ -162,7 +162,7 @@ final class WaitingKeys {
    * Returns the keys that a read at an offset must find. Returns an empty list if it must find all
    * records of the slice: at the front, and if the keys of the pass are unknown or too many.
    */
-  List<ByteBuffer> neededAt(long offset) {
+  public List<ByteBuffer> neededAt(long offset) {
     return offset >= ahead ? List.of() : get(keys::keysOfPass);
   }
 
@@ -173,7 +173,7 @@ final class WaitingKeys {
   }
 
   /** Gives up the waiting records before an offset, because the consumer skips trimmed records. */
-  void skipTo(long offset) {
+  public void skipTo(long offset) {
     if (isActive()) {
       run(
           () -> {
@@ -187,7 +187,7 @@ final class WaitingKeys {
    * Follows an idle slice's position, and makes all keys due after a seek, pause or resume of its
    * group. Returns whether any key is left.
    */
-  boolean update(long position) {
+  public boolean update(long position) {
     GroupSeeks seeks = call.log().positions().seeks();
     return get(
         () -> {
@@ -201,34 +201,34 @@ final class WaitingKeys {
   }
 
   /** Stops following the slice. No key may be left, and the cursor must be at the front. */
-  void deactivate() {
+  public void deactivate() {
     ahead = 0;
   }
 
   /** Returns the lowest offset of a due key that is at least {@code from}, or {@link #NONE_DUE}. */
-  long firstDue(long from, long nowNanos) {
+  public long firstDue(long from, long nowNanos) {
     long first = get(() -> keys.firstDue(from, nowNanos));
     return first == Long.MAX_VALUE ? NONE_DUE : first;
   }
 
   /** Returns the time until the next key is due, which is 0 if a key is due now. */
-  long nanosUntilDue(long nowNanos) {
+  public long nanosUntilDue(long nowNanos) {
     return get(
         () -> keys.size() == 0 ? Timings.MAX_RETRY_LATER_NANOS : keys.nanosUntilDue(nowNanos));
   }
 
   /** Adds the due keys that a pass at an offset can reach. Returns whether it has added any. */
-  boolean joinPass(long offset, long nowNanos) {
+  public boolean joinPass(long offset, long nowNanos) {
     return get(() -> keys.joinPass(offset, nowNanos));
   }
 
   /** Takes all keys out of the pass. They stay due. */
-  void endPass() {
+  public void endPass() {
     run(keys::endPass);
   }
 
   /** Records that all selected records before a position are handled. */
-  void advanceTo(long position) {
+  public void advanceTo(long position) {
     if (isActive()) {
       run(() -> advance(position));
     }
@@ -239,7 +239,7 @@ final class WaitingKeys {
    * has a higher sequence than the last. The keys do not change, because a caller may still have
    * the position from before a {@link #load}.
    */
-  @Nullable KeyProgress progressAt(long position) {
+  public @Nullable KeyProgress progressAt(long position) {
     if (!isActive()) {
       return null;
     }
@@ -257,7 +257,7 @@ final class WaitingKeys {
   }
 
   /** Describes the oldest waiting record for the status, or returns null if no key waits. */
-  @Nullable ConsumerProblem problem() {
+  public @Nullable ConsumerProblem problem() {
     if (!isActive()) {
       return null;
     }

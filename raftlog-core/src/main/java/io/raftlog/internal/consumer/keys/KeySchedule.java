@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.keys;
 
 import io.raftlog.LogRecord;
 import io.raftlog.internal.format.entry.KeyProgress;

@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.writes;
 
 import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.consumer.call.Timings;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * for {@link Timings#MISSING_LOG_NANOS} was probably deleted, so its records use attempts, and no
  * longer block the records for other logs. Thread-safe.
  */
-final class MissingLogs {
+public final class MissingLogs {
   /** Beyond this number, the log that has been missing for the longest time is forgotten. */
   static final int MAX_LOGS = 1_024;
 
@@ -25,7 +25,7 @@ final class MissingLogs {
   /** Used only by {@link #forgetCreated}. */
   private long checkedNanos;
 
-  MissingLogs(ConsumeCall call) {
+  public MissingLogs(ConsumeCall call) {
     this.call = call;
     this.checkedNanos = call.nowNanos();
   }
@@ -35,7 +35,7 @@ final class MissingLogs {
    *
    * @param writtenLog the log of the write that has failed, or null if the failure is not a write's
    */
-  boolean isLongMissing(Throwable failure, @Nullable String writtenLog) {
+  public boolean isLongMissing(Throwable failure, @Nullable String writtenLog) {
     String logId =
         Causes.of(failure)
             .map(cause -> missingLog(cause, writtenLog))
@@ -68,7 +68,7 @@ final class MissingLogs {
   }
 
   /** Forgets the logs that exist by now. Only the consumer's serial tasks may call this. */
-  void forgetCreated() {
+  public void forgetCreated() {
     if (!sinceNanos.isEmpty() && call.nowNanos() - checkedNanos >= Timings.TICK_NANOS) {
       checkedNanos = call.nowNanos();
       sinceNanos.keySet().removeIf(call.ports()::hasLog);

@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.writes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.keys;
 
 import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.consumer.call.Timings;

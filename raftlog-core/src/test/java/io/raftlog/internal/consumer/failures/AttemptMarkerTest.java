@@ -1,8 +1,8 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.failures;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlog.internal.consumer.delivery.AttemptMarker.Kind;
+import io.raftlog.internal.consumer.failures.AttemptMarker.Kind;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

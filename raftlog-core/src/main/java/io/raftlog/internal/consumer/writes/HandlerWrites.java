@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.writes;
 
 import io.raftlog.BackpressureException;
 import io.raftlog.LogRecord;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * failure until the stages that may recover from it have completed. {@link ResultOrder} decides
  * which writes must wait. Thread-safe.
  */
-final class HandlerWrites extends HandlerScope {
+public final class HandlerWrites extends HandlerScope {
   /**
    * Orders the entries by their number, and the entries of one number by their age.
    *
@@ -276,7 +276,7 @@ final class HandlerWrites extends HandlerScope {
    * unsent because of it. Their records would be lost, so the call is repeated, and then sends
    * them.
    */
-  static final class WithheldWrites extends RetryLaterException {
+  public static final class WithheldWrites extends RetryLaterException {
     private static final long serialVersionUID = 1;
 
     WithheldWrites() {
@@ -285,15 +285,15 @@ final class HandlerWrites extends HandlerScope {
   }
 
   /** A write's failure from which the handler has not recovered. */
-  record Failure(String logId, Throwable cause) {}
+  public record Failure(String logId, Throwable cause) {}
 
   /**
    * The log for which the oldest pending write waits, and since when.
    *
    * @param isForCallback whether all writes have their outcome, and only callbacks are pending
    */
-  record Wait(String logId, long sinceNanos, boolean isForCallback) {
-    String describe() {
+  public record Wait(String logId, long sinceNanos, boolean isForCallback) {
+    public String describe() {
       return isForCallback
           ? "a callback of the handler's write to log %s has not finished; pass slow work to an executor from inside the callback"
               .formatted(logId)
@@ -348,7 +348,7 @@ final class HandlerWrites extends HandlerScope {
    * @param hasTotalOrder whether all records count as one key, as in a group with one slice
    * @param onIdle runs whenever the last pending write ends
    */
-  HandlerWrites(DeliveryThreads threads, boolean hasTotalOrder, Runnable onIdle) {
+  public HandlerWrites(DeliveryThreads threads, boolean hasTotalOrder, Runnable onIdle) {
     this.threads = threads;
     this.timer = threads.timer();
     this.onIdle = onIdle;
@@ -362,7 +362,8 @@ final class HandlerWrites extends HandlerScope {
    * @param followsWithheldWrites whether the records' last call has ended with {@link
    *     WithheldWrites}
    */
-  boolean tryBeginCall(List<LogRecord> records, int callAttempt, boolean followsWithheldWrites) {
+  public boolean tryBeginCall(
+      List<LogRecord> records, int callAttempt, boolean followsWithheldWrites) {
     attempt = callAttempt;
     isRepeated = followsWithheldWrites;
     if (count == 0) {
@@ -385,7 +386,7 @@ final class HandlerWrites extends HandlerScope {
   }
 
   /** Gives one record of the running call's batch the order of a call of its own. May block. */
-  void beginRecord(LogRecord record) {
+  public void beginRecord(LogRecord record) {
     List<LogRecord> records = List.of(record);
     long end = count;
     if (end > 0 && locked(() -> results.mustWait(records, end))) {
@@ -602,11 +603,11 @@ final class HandlerWrites extends HandlerScope {
   }
 
   /** Ends the waits of the handler's thread, because the slice no longer waits for its writes. */
-  void release() {
+  public void release() {
     isReleased = true;
   }
 
-  boolean isReleased() {
+  public boolean isReleased() {
     return isReleased;
   }
 
@@ -624,27 +625,27 @@ final class HandlerWrites extends HandlerScope {
   }
 
   /** Returns why the running call has failed even if its handler returns, or null. */
-  @Nullable RetryLaterException givenUp() {
+  public @Nullable RetryLaterException givenUp() {
     return givenUp;
   }
 
   /** Returns the number of the next write. */
-  long count() {
+  public long count() {
     return count;
   }
 
   /** Whether all writes before the given number have succeeded, or the handler has recovered. */
-  boolean haveSucceededBefore(long number) {
+  public boolean haveSucceededBefore(long number) {
     return number == 0
         || locked(() -> !isPending(0, number) && failed.lowerKey(Place.first(number)) == null);
   }
 
-  boolean isPending() {
+  public boolean isPending() {
     return count > 0 && locked(() -> !pending.isEmpty());
   }
 
   /** Returns the earliest failure among the writes before a number, or null. */
-  @Nullable Failure failureBefore(long number) {
+  public @Nullable Failure failureBefore(long number) {
     if (!hasFailures) {
       return null;
     }
@@ -659,7 +660,7 @@ final class HandlerWrites extends HandlerScope {
     }
   }
 
-  @Nullable Wait oldestWait() {
+  public @Nullable Wait oldestWait() {
     lock.lock();
     try {
       return pending.values().stream()
@@ -687,13 +688,13 @@ final class HandlerWrites extends HandlerScope {
   }
 
   /** Returns the log of a write that has taken much longer than a healthy log needs, or null. */
-  @Nullable String slowLog() {
+  public @Nullable String slowLog() {
     String pendingLog = logAwaitedFor(Timings.WRITE_NANOS);
     return pendingLog == null ? slowLog : pendingLog;
   }
 
   /** Returns the log of a write for which the running call may have stopped waiting, or null. */
-  @Nullable String awaitedLog() {
+  public @Nullable String awaitedLog() {
     String seen = timedOutLog;
     // A wait through another future, such as that of allOf, shows only in the write's age.
     return seen == null ? logAwaitedFor(Timings.NEW_WRITE_NANOS) : seen;
@@ -707,13 +708,13 @@ final class HandlerWrites extends HandlerScope {
   }
 
   /** Returns the log of the last failed write, if the handler has rethrown that write's failure. */
-  @Nullable String logOfFailure(Throwable thrown) {
+  public @Nullable String logOfFailure(Throwable thrown) {
     Failure last = lastFailure;
     return last != null && Causes.of(thrown).anyMatch(last.cause::equals) ? last.logId : null;
   }
 
   /** Whether a producer has stopped because another writer uses its id. */
-  boolean hasLostProducer() {
+  public boolean hasLostProducer() {
     return hasLostProducer;
   }
 }

@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.failures;
 
 import io.raftlog.internal.consumer.call.ConsumerPorts;
 import io.raftlog.internal.format.entry.ControlRun;

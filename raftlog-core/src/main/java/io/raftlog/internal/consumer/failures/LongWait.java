@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.failures;
 
 import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.consumer.call.Timings;
@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A wait after {@code UnfitInstanceException} is never stored.
  */
-final class LongWait {
+public final class LongWait {
   private final ConsumeCall call;
 
   /** The index of the log's last seek when the group was last seen without a seek of its own. */
@@ -25,26 +25,26 @@ final class LongWait {
   private long dueMillis;
   private boolean isStored;
 
-  LongWait(ConsumeCall call) {
+  public LongWait(ConsumeCall call) {
     this.call = call;
   }
 
   /** Forgets the last wait. Must be called before a claim or delivery, which may cause a wait. */
-  void reset() {
+  public void reset() {
     lastSeek = call.log().positions().seeks().last();
     dueMillis = 0;
     isStored = false;
   }
 
   /** Records the start of a wait. Ignores a short wait, which soon ends by itself. */
-  void begin(long nanos) {
+  public void begin(long nanos) {
     if (nanos > Timings.STORED_WAIT_NANOS) {
       dueMillis = call.ports().wallMillis() + TimeUnit.NANOSECONDS.toMillis(nanos);
     }
   }
 
   /** Returns the wall-clock time at which the wait ends, or empty if the slice is not waiting. */
-  OptionalLong dueMillis() {
+  public OptionalLong dueMillis() {
     return dueMillis != 0 && dueMillis > call.ports().wallMillis()
         ? OptionalLong.of(dueMillis)
         : OptionalLong.empty();
@@ -55,7 +55,7 @@ final class LongWait {
    *
    * @param stored the attempt marker that the owner has stored for the waiting record
    */
-  boolean tryEnd(AttemptMarker stored) {
+  public boolean tryEnd(AttemptMarker stored) {
     if (isStored || dueMillis().isEmpty()) {
       return false;
     }
@@ -70,7 +70,7 @@ final class LongWait {
     return false;
   }
 
-  long lastSeek() {
+  public long lastSeek() {
     return lastSeek;
   }
 }

@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.failures;
 
 import io.raftlog.RetryLaterException;
 import io.raftlog.UnfitInstanceException;
@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what happens after a failed handler call. {@code FailureRuleTest} lists all cases, and
- * {@link Retries} carries out the decision. Integrations such as raftlog-jdbc select a case through
+ * {@code Retries} carries out the decision. Integrations such as raftlog-jdbc select a case through
  * the exception that they throw.
  */
-final class FailureRule {
+public final class FailureRule {
   /** How a handler call has failed. */
-  enum Failure {
+  public enum Failure {
     /** The handler threw an exception that none of the other constants covers. */
     EXCEPTION,
     /** The handler exceeded its timeout. */
@@ -23,7 +23,7 @@ final class FailureRule {
     /** The handler threw {@link UnfitInstanceException}. */
     INSTANCE;
 
-    static Failure thrown(@Nullable RetryLaterException later) {
+    public static Failure thrown(@Nullable RetryLaterException later) {
       if (later == null) {
         return EXCEPTION;
       }
@@ -32,7 +32,7 @@ final class FailureRule {
   }
 
   /** What happens to the records of the call. */
-  enum Next {
+  public enum Next {
     /**
      * The records are redelivered in smaller batches; see {@link BatchLimit}. No attempt is used.
      */
@@ -59,7 +59,7 @@ final class FailureRule {
    * @param isReleasing whether a rebalance, pause or close has begun, which may have caused an
    *     exception
    */
-  static Next decide(Failure failure, int records, boolean isReleasing) {
+  public static Next decide(Failure failure, int records, boolean isReleasing) {
     Next blamed = records > 1 ? Next.SPLIT_BATCH : Next.USE_ATTEMPT;
     return switch (failure) {
       case EXCEPTION -> isReleasing ? Next.HAND_OVER : blamed;

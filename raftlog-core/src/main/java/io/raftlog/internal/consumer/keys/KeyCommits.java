@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.keys;
 
 import io.raftlog.internal.format.entry.ControlRun;
 import io.raftlog.internal.format.entry.KeyChanges;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A commit of many keys carries only their changes since the previous commit, and is therefore
  * sent when that commit has succeeded. After a failure, the slice must be claimed again.
  */
-final class KeyCommits {
+public final class KeyCommits {
   /**
    * The time between two periodic commits for each key, because a commit visits all keys. With
    * 100,000 keys, a slice commits once a second.
@@ -31,7 +31,7 @@ final class KeyCommits {
   private volatile @Nullable Sent last;
 
   /** Continues from the keys that a claim has found. */
-  void load(@Nullable KeyProgress stored, long nowNanos) {
+  public void load(@Nullable KeyProgress stored, long nowNanos) {
     committed.set(stored);
     last =
         stored == null
@@ -40,7 +40,7 @@ final class KeyCommits {
   }
 
   /** Sends a commit with the given keys, which are null if no key waits. */
-  CompletableFuture<ControlOutcome> send(
+  public CompletableFuture<ControlOutcome> send(
       ControlRun.Position commit,
       @Nullable KeyProgress keys,
       Function<ControlRun, CompletableFuture<ControlOutcome>> append,
@@ -72,13 +72,13 @@ final class KeyCommits {
   }
 
   /** Whether the log has the same records handled, and the same waits. */
-  boolean hasCommitted(KeyProgress keys) {
+  public boolean hasCommitted(KeyProgress keys) {
     KeyProgress stored = committed.get();
     return stored != null && stored.hasSameWork(keys);
   }
 
   /** Whether a periodic commit must wait, because the last commit had many keys. */
-  boolean isPausing(long nowNanos) {
+  public boolean isPausing(long nowNanos) {
     Sent sent = last;
     return sent != null
         && sent.keys.hasManyKeys()

@@ -1,10 +1,11 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.failures;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.ConsumeOptions;
-import io.raftlog.internal.consumer.delivery.AttemptMarker.Kind;
+import io.raftlog.internal.consumer.delivery.FakePorts;
+import io.raftlog.internal.consumer.failures.AttemptMarker.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,11 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.writes;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.ConsumeOptions;
 import io.raftlog.NoLeaderException;
+import io.raftlog.internal.consumer.delivery.FakePorts;
 import io.raftlog.internal.replica.port.LogDroppedException;
 import io.raftlog.internal.support.UnknownLogException;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.failures;
 
 import io.raftlog.ConsumeOptions;
 import io.raftlog.internal.consumer.call.Timings;
 import java.time.Duration;
 
 /**
- * The maximum number of records in a slice's next handler call. Used by the slice's {@link
+ * The maximum number of records in a slice's next handler call. Used by the slice's {@code
  * Delivery} until that ends or is abandoned, and otherwise by the serial tasks of its {@code
  * GroupConsumer}.
  *
@@ -23,9 +23,12 @@ import java.time.Duration;
  * handler with a timeout gets large batches only if its last call shows that they fit. A handler
  * may also have a timeout of its own, so the size is blamed immediately if a large batch fails
  * slowly or is postponed. A postponed batch is also large if it exceeds the slice's share of {@link
- * Slice#MAX_BATCH_BYTES}.
+ * #MAX_BATCH_BYTES}.
  */
-final class BatchLimit {
+public final class BatchLimit {
+  /** The maximum size of the keys, headers and payloads in a batch of several records. */
+  public static final int MAX_BATCH_BYTES = 4 << 20;
+
   /**
    * The number of successful calls for which a cap lasts. It starts low, because two failures may
    * be a coincidence, and quadruples whenever the size is blamed.
@@ -78,19 +81,19 @@ final class BatchLimit {
   /** The initial value of {@link #cappedCalls} for the last cap, or 0 if there was none. */
   private int callsPerCap;
 
-  BatchLimit(int maxRecords, ConsumeOptions options) {
+  public BatchLimit(int maxRecords, ConsumeOptions options) {
     this.maxRecords = maxRecords;
     this.targetNanos = options.handlerTimeout().map(Duration::toNanos).orElse(0L) / 2;
     this.shareRecords = ConsumeOptions.MAX_BATCH / options.slices();
-    this.shareBytes = Slice.MAX_BATCH_BYTES / options.slices();
+    this.shareBytes = MAX_BATCH_BYTES / options.slices();
     this.records = targetNanos == 0 ? maxRecords : Math.min(maxRecords, shareRecords);
   }
 
-  int records() {
+  public int records() {
     return records;
   }
 
-  void callSucceeded(int size, long nanos) {
+  public void callSucceeded(int size, long nanos) {
     shortestCallNanos = Math.min(shortestCallNanos, nanos);
     int next = 2 * records;
     if (singleCalls > 0) {
@@ -112,7 +115,7 @@ final class BatchLimit {
   }
 
   /** Records that a call with several records has thrown or timed out. */
-  void batchFailed(int size, long nanos) {
+  public void batchFailed(int size, long nanos) {
     boolean isSlow = nanos >= Timings.SLOW_HANDLER_NANOS;
     boolean isSmall = size <= SMALL_BATCH;
     if (failedRecords > 0 && nanos >= Timings.TICK_NANOS && nanos / size / 2 > shortestCallNanos) {
@@ -132,7 +135,7 @@ final class BatchLimit {
   }
 
   /** Records that the handler has asked to get a batch again later. That batch gains no records. */
-  void batchPostponed(int size, long bytes, long nanos) {
+  public void batchPostponed(int size, long bytes, long nanos) {
     long fitting = Math.max(1, size * shareBytes / Math.max(1, bytes));
     int share = (int) Math.min(shareRecords, fitting);
     records = size;
@@ -142,7 +145,7 @@ final class BatchLimit {
   }
 
   /** Records that the handler has accepted the first records of a batch, and postponed the next. */
-  void recordPostponed(int accepted) {
+  public void recordPostponed(int accepted) {
     // The record's place in its batch may be chance, so the cap lasts only the minimum number of
     // calls. A longer cap would last until the next postponed record, which would lower it again.
     callsPerCap = 0;
@@ -166,7 +169,7 @@ final class BatchLimit {
   }
 
   /** Records that a record has failed alone. It stays alone, so that each retry uses an attempt. */
-  void recordFailed() {
+  public void recordFailed() {
     clearSuspicion();
     records = 1;
   }

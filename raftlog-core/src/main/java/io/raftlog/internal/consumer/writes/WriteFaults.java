@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.writes;
 
 import io.raftlog.AppendOutcomeUnknownException;
 import io.raftlog.CommandSkippedException;
@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  * @param delay how long the slice waits after such a failure
  * @param hasLostProducer whether a producer has stopped because another writer uses its id
  */
-record WriteFaults(Duration delay, boolean hasLostProducer) {
+public record WriteFaults(Duration delay, boolean hasLostProducer) {
   /** Whether a write that no producer has made would fail again, because of its own content. */
   static boolean isFaultOfRecord(Throwable failure) {
     return new WriteFaults(Duration.ZERO, false).ofWrite("", failure) == null;
   }
 
   /** Returns the wait after a write has failed, or null if the record is at fault. */
-  @Nullable RetryLaterException ofWrite(String logId, Throwable failure) {
+  public @Nullable RetryLaterException ofWrite(String logId, Throwable failure) {
     if (failure instanceof RetryLaterException later) {
       return later;
     }
@@ -52,7 +52,7 @@ record WriteFaults(Duration delay, boolean hasLostProducer) {
    * @param awaitedLog the log of a write for which the handler may have stopped waiting, or null
    * @param hasWaitedLong whether a write of the call was so slow that a deadline may have passed
    */
-  @Nullable RetryLaterException ofHandler(
+  public @Nullable RetryLaterException ofHandler(
       Throwable thrown, @Nullable String awaitedLog, boolean hasWaitedLong) {
     Throwable own = findOwn(thrown);
     if (own != null) {
@@ -72,7 +72,7 @@ record WriteFaults(Duration delay, boolean hasLostProducer) {
   }
 
   /** Returns the wait after the handler's wait for a log has timed out; null for other failures. */
-  @Nullable RetryLaterException ofTimeout(Throwable thrown, String logId) {
+  public @Nullable RetryLaterException ofTimeout(Throwable thrown, String logId) {
     return findOwn(thrown) == null && Causes.of(thrown).anyMatch(WriteFaults::isTemporary)
         ? new RetryLaterException(
             "the handler has stopped waiting for its write to log " + logId, delay, thrown)

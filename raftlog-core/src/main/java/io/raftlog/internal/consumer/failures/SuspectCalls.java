@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.failures;
 
 import io.raftlog.internal.consumer.call.Timings;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ public final class SuspectCalls {
    */
   private volatile @Nullable Turn exclusive;
 
-  boolean tryBegin(Object slice, boolean hasCrashed, long nowNanos) {
+  public boolean tryBegin(Object slice, boolean hasCrashed, long nowNanos) {
     lock.lock();
     try {
       boolean mayBegin = hasCrashed ? tryExclude(slice, nowNanos) : !mustYield(nowNanos);
@@ -56,12 +56,12 @@ public final class SuspectCalls {
    * Whether an ordinary delivery must start no further handler call, because a record that is
    * suspected of a crash is running alone, or is waiting for its turn.
    */
-  boolean mustYield(long nowNanos) {
+  public boolean mustYield(long nowNanos) {
     Turn turn = exclusive;
     return turn != null && nowNanos - turn.sinceNanos < Timings.EXCLUSIVE_TURN_NANOS;
   }
 
-  void end(Object slice) {
+  public void end(Object slice) {
     lock.lock();
     try {
       running.remove(slice);

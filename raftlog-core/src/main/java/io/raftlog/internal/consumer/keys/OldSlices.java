@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.keys;
 
 import io.raftlog.LogRecord;
 import io.raftlog.internal.format.entry.KeyProgress;
@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * What a group's slices had handled under earlier slice counts, so that a new slice does not repeat
  * those records. Immutable.
  */
-final class OldSlices {
-  static final OldSlices NONE = new OldSlices(List.of(), 0);
+public final class OldSlices {
+  public static final OldSlices NONE = new OldSlices(List.of(), 0);
 
   /** For each earlier slice count, the committed offset of each old slice. */
   private final Map<Integer, long[]> offsetsByCount = new TreeMap<>();
@@ -26,7 +26,7 @@ final class OldSlices {
   private final Map<Integer, @Nullable KeyProgress[]> keysByCount = new TreeMap<>();
 
   /** Keeps the marks that reach beyond the new slice's committed offset. */
-  OldSlices(List<GroupMarks.Progress> marks, long committed) {
+  public OldSlices(List<GroupMarks.Progress> marks, long committed) {
     for (GroupMarks.Progress old : marks) {
       if (old.offset() > committed) {
         offsetsByCount.computeIfAbsent(old.count(), long[]::new)[old.index()] = old.offset();
@@ -37,12 +37,12 @@ final class OldSlices {
     }
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return offsetsByCount.isEmpty() && keysByCount.isEmpty();
   }
 
   /** See {@link io.raftlog.internal.shared.BatchHistory#omittedOffsets}. */
-  Map<Integer, long[]> offsets() {
+  public Map<Integer, long[]> offsets() {
     return offsetsByCount;
   }
 
@@ -53,7 +53,7 @@ final class OldSlices {
    *
    * @param maxKeys the number of keys that may wait in the new slice
    */
-  @Nullable KeyProgress progressOf(int index, int count, long committed, int maxKeys) {
+  public @Nullable KeyProgress progressOf(int index, int count, long committed, int maxKeys) {
     return keysByCount.keySet().stream()
         .map(oldCount -> progressOf(index, count, committed, maxKeys, oldCount))
         .filter(progress -> progress.ahead() > committed)
@@ -84,7 +84,7 @@ final class OldSlices {
     return new KeyProgress(0, ahead, committed, 0, keys).from(committed);
   }
 
-  boolean haveHandled(LogRecord record) {
+  public boolean haveHandled(LogRecord record) {
     if (isEmpty()) {
       return false;
     }

@@ -1,4 +1,4 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.writes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;

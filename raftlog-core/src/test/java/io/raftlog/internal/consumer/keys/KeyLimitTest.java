@@ -1,9 +1,10 @@
-package io.raftlog.internal.consumer.delivery;
+package io.raftlog.internal.consumer.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlog.ConsumeOptions;
 import io.raftlog.internal.consumer.call.ConsumeCall;
+import io.raftlog.internal.consumer.delivery.FakePorts;
 import io.raftlog.internal.format.entry.KeyProgress;
 import io.raftlog.internal.replica.tables.PositionTable;
 import java.util.Map;
