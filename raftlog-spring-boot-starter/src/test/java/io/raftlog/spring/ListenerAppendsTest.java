@@ -136,6 +136,24 @@ class ListenerAppendsTest {
   }
 
   @Test
+  void shouldDeadLetterOnlyTheRecordWhoseChainedAppendFails() {
+    start(
+        cluster.leader(),
+        order -> {
+          Object result = order.equals("large") ? new byte[2 << 20] : "mail";
+          template
+              .appendRequest("billed", order, null, "invoice")
+              .thenCompose(offset -> template.append("billed", result));
+        });
+
+    order(cluster.log(), "large", "small");
+
+    cluster.await(() -> committed(cluster.log()) == 2);
+    assertThat(texts(cluster.records("dead"))).containsExactly("large");
+    assertThat(texts(cluster.records("billed"))).contains("mail");
+  }
+
+  @Test
   void shouldStoreEachResultOnceAndInOrderAfterTheTemplateWasFenced() {
     String[] orders = IntStream.range(0, 200).mapToObj(Integer::toString).toArray(String[]::new);
     start(cluster.leader(), order -> template.send("billed", order));
