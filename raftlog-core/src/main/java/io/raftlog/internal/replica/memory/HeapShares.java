@@ -84,8 +84,8 @@ public final class HeapShares {
 
   private void count(int change, LogOptions options) {
     logs += change;
-    calls.grow(
-        change * excessOver(LogOptions.DEFAULT_MAX_IN_FLIGHT_BYTES, options.maxInFlightBytes()));
+    long excess = excessOver(LogOptions.DEFAULT_MAX_IN_FLIGHT_BYTES, options.maxInFlightBytes());
+    calls.resize(calls.maxBytes() + change * excess);
     cacheBytes += change * excessOver(LogOptions.DEFAULT_CACHE_BYTES, options.cacheBytes());
     divide();
   }

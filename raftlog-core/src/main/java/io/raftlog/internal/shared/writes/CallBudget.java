@@ -51,9 +51,9 @@ public final class CallBudget {
     return maxBytes;
   }
 
-  /** Changes the size of the budget, but not of its reserve. One thread at a time may call this. */
-  public void grow(long bytes) {
-    maxBytes += bytes;
+  /** Changes the size of the budget, but not of its reserve. */
+  public void resize(long newMaxBytes) {
+    maxBytes = newMaxBytes;
   }
 
   /** Creates the part of one log, which needs no removal when the log closes. */
