@@ -17,7 +17,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,8 +26,11 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("FutureReturnValueIgnored") // The consumer waits for its handler's writes.
 class ChainedWritesContractTest {
   /** Continues the first write with a second write. */
-  private interface Chain
-      extends BiConsumer<CompletableFuture<Long>, Supplier<CompletableFuture<Long>>> {}
+  private interface Chain extends BiConsumer<CompletableFuture<Long>, Append> {}
+
+  private interface Append {
+    CompletableFuture<Long> start();
+  }
 
   private static final ConsumeOptions STRICT =
       ConsumeOptions.DEFAULT.withAttempts(1).withDeadLetters(FAILED);
@@ -65,24 +67,24 @@ class ChainedWritesContractTest {
   void shouldFailTheCallWhoseChainedWriteFails() {
     List<Chain> chains =
         List.of(
-            (first, second) -> first.thenCompose(offset -> second.get()),
-            (first, second) -> first.thenRun(second::get),
-            (first, second) -> first.thenComposeAsync(offset -> second.get()),
-            (first, second) -> first.thenAcceptAsync(offset -> second.get(), LATER),
-            (first, second) -> first.thenApplyAsync(offset -> second.get().join(), LATER),
-            (first, second) -> first.runAfterBothAsync(first, second::get, LATER),
-            (first, second) -> CompletableFuture.allOf(first).thenRun(second::get),
-            (first, second) -> first.handle((offset, thrown) -> second.get()),
+            (first, second) -> first.thenCompose(offset -> second.start()),
+            (first, second) -> first.thenRun(second::start),
+            (first, second) -> first.thenComposeAsync(offset -> second.start()),
+            (first, second) -> first.thenAcceptAsync(offset -> second.start(), LATER),
+            (first, second) -> first.thenApplyAsync(offset -> second.start().join(), LATER),
+            (first, second) -> first.runAfterBothAsync(first, second::start, LATER),
+            (first, second) -> CompletableFuture.allOf(first).thenRun(second::start),
+            (first, second) -> first.handle((offset, thrown) -> second.start()),
             (first, second) ->
                 first
                     .thenComposeAsync(offset -> request(INVOICES, "middle"), LATER)
-                    .thenCompose(offset -> request(NARROW, "middle").thenRun(second::get)),
+                    .thenCompose(offset -> request(NARROW, "middle").thenRun(second::start)),
             // The log rejects the next write by throwing, because it is too large.
             (first, second) ->
                 first.thenRun(() -> app.log(AUDIT).append("p", 0, new byte[2 << 20])),
             (first, second) -> {
-              first.thenCompose(offset -> second.get());
-              first.thenCompose(offset -> second.get()).exceptionally(thrown -> -1L);
+              first.thenCompose(offset -> second.start());
+              first.thenCompose(offset -> second.start()).exceptionally(thrown -> -1L);
             });
 
     runWithFailingSecondWrite(chains);
@@ -94,24 +96,26 @@ class ChainedWritesContractTest {
   void shouldCommitAfterARecoveryFromAChainedWrite() {
     runWithFailingSecondWrite(
         List.of(
-            (first, second) -> first.thenCompose(offset -> second.get().exceptionally(any -> -1L)),
-            (first, second) -> first.thenCompose(offset -> second.get()).exceptionally(any -> -1L),
+            (first, second) ->
+                first.thenCompose(offset -> second.start().exceptionally(any -> -1L)),
+            (first, second) ->
+                first.thenCompose(offset -> second.start()).exceptionally(any -> -1L),
             (first, second) ->
                 first
-                    .thenComposeAsync(offset -> second.get(), LATER)
+                    .thenComposeAsync(offset -> second.start(), LATER)
                     .thenApply(offset -> offset)
                     .exceptionallyAsync(any -> -1L, LATER),
             (first, second) ->
                 first
-                    .thenCompose(offset -> second.get())
+                    .thenCompose(offset -> second.start())
                     .exceptionallyCompose(any -> request(INVOICES, "fallback")),
             (first, second) ->
                 first
-                    .thenApplyAsync(offset -> second.get().join(), LATER)
+                    .thenApplyAsync(offset -> second.start().join(), LATER)
                     .exceptionally(any -> -1L),
             (first, second) -> {
               try {
-                first.thenCompose(offset -> second.get()).join();
+                first.thenCompose(offset -> second.start()).join();
               } catch (CompletionException e) {
                 assertThat(e).hasCauseInstanceOf(SequenceReusedException.class);
               }

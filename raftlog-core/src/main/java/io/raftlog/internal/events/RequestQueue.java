@@ -109,6 +109,10 @@ public final class RequestQueue {
 
     final CallQueue<Pending> waiting = new CallQueue<>(gate, () -> sendWaiting(this));
     final int maxCalls;
+
+    /** The number of the first request that has not waited for a tick. */
+    long firstAfterTick;
+
     long waitingBytes;
     int calls;
     boolean hasTimer;
@@ -248,7 +252,7 @@ public final class RequestQueue {
     return lane.hasFreeCall()
         || lane.hasFullBatch()
         || !first.part.equals(UNSENT)
-        || timer.nowNanos() - first.sinceNanos() >= TICK_NANOS;
+        || first.number() < lane.firstAfterTick;
   }
 
   private static boolean fits(Pending next, List<Pending> batch, long freeBytes) {
@@ -272,6 +276,7 @@ public final class RequestQueue {
     lock.lock();
     try {
       lane.hasTimer = false;
+      lane.firstAfterTick = nextNumber;
       if (lane.isLingering) {
         expectsBursts = lane.waiting.size() > 1;
         lane.isLingering = false;

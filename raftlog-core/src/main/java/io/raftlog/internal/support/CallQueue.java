@@ -59,9 +59,8 @@ public final class CallQueue<C extends CallQueue.Call> {
       return true;
     }
 
-    /** Returns when this call first entered its queue. */
-    public long sinceNanos() {
-      return sinceNanos;
+    public long number() {
+      return number;
     }
   }
 
