@@ -116,6 +116,26 @@ class BackupOwnerTest {
   }
 
   @Test
+  void shouldLetARestoredClusterWithOnlyCreatedLogsTakeOver() throws IOException {
+    cluster.logs = List.of();
+    cluster.bootstrap("n1");
+    get(cluster.node("n1").createLog("tenant"));
+    ClusterBackup.addTo(cluster.node("n1"), folder);
+    cluster.stop("n1");
+    cluster.startEmpty("n1");
+    assertThatIOException()
+        .isThrownBy(() -> ClusterBackup.takeOver(cluster.node("n1"), folder))
+        .withMessageContaining("has no data");
+    cluster.stop("n1");
+
+    ClusterBackup.restore(cluster.storage("n1"), "test", "n1", folder);
+    RaftLogNode node = cluster.start("n1");
+
+    await().ignoreExceptions().until(() -> ClusterBackup.takeOver(node, folder) != null);
+    soon(() -> status("n1").isHealthy());
+  }
+
+  @Test
   void shouldLetAWipedMemberJoin() throws IOException {
     bootstrapWithOneSavedRecord("n1", "n2", "n3");
     cluster.stop("n1");

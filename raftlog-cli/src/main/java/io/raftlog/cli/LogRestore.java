@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 record LogRestore(String log, NewMember member, Terminal terminal) {
   private static final String AFTER_UNDO =
       "First correct any retention in the builder that would trim these records again. Consumer groups and outboxes continue where they were. If a group has skipped the trimmed records, rewind it, or call Database.rebuild if it is transactional.";
-  private static final String AFTER_RESTORE =
-      "Transactional consumers and outboxes wait until you follow \"After a log restore\" in docs/operate/database-restore.md.";
 
   /** A consumer group of another log, with its committed offset at the restored time. */
   record Group(String log, String group, long offset) {}
@@ -75,7 +73,7 @@ record LogRestore(String log, NewMember member, Terminal terminal) {
           "The backup folder has the dropped records; `raftlog read --backup` prints them, with --at and the LAST-POINT that `raftlog verify` shows for the replaced log.");
     }
     terminal.text("Do the same for every member, and compare the checksums. Then start them all.");
-    terminal.text(undoTrims ? AFTER_UNDO : NewMember.OFFSET_WARNING + " " + AFTER_RESTORE);
+    terminal.text(undoTrims ? AFTER_UNDO : NewMember.OFFSET_WARNING);
     terminal.text("Restart the log's clients, because they treat it as a different log.");
   }
 

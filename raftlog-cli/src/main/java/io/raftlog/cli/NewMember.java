@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /** The options that name a member of a new cluster. picocli sets them. */
 final class NewMember {
   static final String OFFSET_WARNING =
-      "WARNING: offsets will be reused. New records get the offsets from END on, which the old cluster may have given to other records. Before you start the service, lower every offset that is stored outside raftlog to COMMITTED, or its consumer will skip new records.";
+      "WARNING: offsets will be reused. New records get the offsets from END on, which the old cluster may have given to other records. If your own code stores offsets, lower them to at most COMMITTED before you start the service, or it will skip new records. Do not edit raftlog's database tables. Transactional consumers and outboxes wait until you follow \"After a log restore\" in docs/operate/database-restore.md.";
 
   @Option(
       names = "--dir",

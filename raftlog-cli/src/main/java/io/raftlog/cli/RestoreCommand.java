@@ -4,6 +4,7 @@ import io.raftlog.ClusterBackup;
 import io.raftlog.internal.backup.folder.Point;
 import io.raftlog.internal.backup.restore.RestoreTime;
 import io.raftlog.internal.shared.FolderLocations;
+import io.raftlog.internal.shared.SuggestedCommand;
 import io.raftlog.rocksdb.RocksDbStorage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,8 +99,10 @@ final class RestoreCommand extends Action {
 
   private String backupAdvice(ClusterBackup restored, boolean isFolder) {
     return restored.clusterId().equals(member.cluster)
-        ? "The new cluster adds nothing to the old cluster's backup folder until you run `raftlog backup %s --take-over`. Run it once after the start, unless this is a rehearsal."
-            .formatted(isFolder ? FolderLocations.format(backup) : "FOLDER")
+        ? "The new cluster adds nothing to the old cluster's backup folder until you run `%s`. Run it once after the start, unless this is a rehearsal."
+            .formatted(
+                SuggestedCommand.of(
+                    "backup --take-over", isFolder ? FolderLocations.format(backup) : "FOLDER"))
         : "The cluster has a new name, so give it a new backup folder.";
   }
 

@@ -88,6 +88,29 @@ class BackupFolderStatusTest {
   }
 
   @Test
+  void shouldOnlyAdviseARestoreWhileNoMemberHasData() throws IOException {
+    try (RaftLogNode first = start(builder -> builder)) {
+      ClusterBackup.addTo(first, folder);
+    }
+    RaftLogNode empty =
+        cluster.start(
+            cluster
+                .builder("n1", "n1")
+                .log("orders", Shell.QUICK)
+                .storage(new MemoryStorage())
+                .backup(folder, HOURLY));
+    shell.connectTo(cluster.serve(empty));
+    await()
+        .until(() -> NodeInternals.of(empty).report().backup().orElseThrow().failure().isPresent());
+
+    assertThat(shell.fails(Exit.PROBLEM_FOUND, "status"))
+        .contains("raftlog restore %s --dir".formatted(folder))
+        .doesNotContain("Do not wipe");
+    assertThat(shell.fails(Exit.FAILED, "backup", folder)).contains("has no data");
+    assertThat(shell.fails(Exit.FAILED, "backup --take-over", folder)).contains("has no data");
+  }
+
+  @Test
   void shouldNotWriteToAFolderThatOnlyTheCallerNames() {
     start(builder -> builder);
 

@@ -74,7 +74,7 @@ public final class ClusterRestore {
       throw LogImport.failure(e);
     }
     LOG.warn(
-        "offsets will be reused: records appended after the backup are missing, and new records will get their offsets. Before you start the service, lower every offset that is stored outside raftlog to the committed end of the restored log. checksum={}",
+        "offsets will be reused: records appended after the backup are missing, and new records will get their offsets. If your own code stores offsets, lower them to at most the committed end of the restored log before you start the service. Do not edit raftlog's database tables; for those, see docs/operate/database-restore.md. checksum={}",
         source.manifest().checksum());
     source
         .manifest()

@@ -13,8 +13,12 @@ public final class LostDisks {
 
   /** Keeps only the last occurrence of the advice in a message that describes several members. */
   public static String adviseOnce(String message) {
-    String advice = ". " + IF_NO_LEADER;
-    int last = Math.max(0, message.lastIndexOf(advice));
-    return message.substring(0, last).replace(advice, "") + message.substring(last);
+    int last = Math.max(0, message.lastIndexOf(". " + IF_NO_LEADER));
+    return withoutAdvice(message.substring(0, last)) + message.substring(last);
+  }
+
+  /** Removes the advice from a message. */
+  public static String withoutAdvice(String message) {
+    return message.replace(". " + IF_NO_LEADER, "");
   }
 }

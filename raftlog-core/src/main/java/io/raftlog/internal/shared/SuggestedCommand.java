@@ -26,7 +26,8 @@ public final class SuggestedCommand {
     return "raftlog " + command.substring(0, options) + words + command.substring(options);
   }
 
-  private static String quote(String text) {
+  /** Quotes one word, such as the value of an option, if a shell needs that. */
+  public static String quote(String text) {
     if (Printable.of(text).equals(text)) {
       return text.matches("[\\w./:@-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }

@@ -1,6 +1,7 @@
 package io.raftlog.internal.backup.folder;
 
 import io.raftlog.internal.shared.FolderLocations;
+import io.raftlog.internal.shared.SuggestedCommand;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -122,6 +123,11 @@ public final class BackupFolder {
   /** The folder as users name it: an absolute path or a URI. */
   String location() {
     return FolderLocations.format(root);
+  }
+
+  /** The command that adds a point to this folder, for messages. */
+  public String backupCommand() {
+    return SuggestedCommand.of("backup", location());
   }
 
   /**

@@ -53,7 +53,7 @@ public final class BackupSchedule {
   private final AtomicInteger busyThreads = new AtomicInteger();
   private final Ownership ownership;
   private final BootstrapGuard guard;
-  private final DailyCheck check;
+  private final PeriodicCheck check;
 
   /** Keeps the schedule and a run on request from copying the same entries. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -81,7 +81,7 @@ public final class BackupSchedule {
     this.ownership = writer.ownership;
     this.guard = new BootstrapGuard(ownership);
     this.guardDueNanos = startNanos;
-    this.check = new DailyCheck(folder, member.id(), options);
+    this.check = new PeriodicCheck(folder, member.id(), options);
     this.runs = thread("backup", this::round);
     this.prunings = thread("backup-pruning", this::prune);
   }
@@ -169,7 +169,7 @@ public final class BackupSchedule {
     }
     try {
       if (foreign != null) {
-        throw ownership.foreign();
+        throw ownership.foreign(foreign);
       }
       ownership.checkMayBegin();
       return true;
@@ -192,7 +192,7 @@ public final class BackupSchedule {
     }
     try {
       ownership.remember(point);
-      check.run(point);
+      check.run(point, now.lookNanos());
       checkFailure = null;
     } catch (IOException | RuntimeException e) {
       checkFailure = report("cannot rely on", e, checkFailure);

@@ -43,8 +43,8 @@ final class BootstrapGuard {
     String location = ownership.folder().location();
     if (hasPoints) {
       return Optional.of(
-          "this member has no data, but the backup folder %s has restore points of cluster \"%s\", so the member waits to join that cluster. If no member has the data any more, stop the members and run `raftlog restore %s` for each. To begin a new cluster instead, empty the folder or name another"
-              .formatted(location, ownership.member().clusterId(), location));
+          "this member has no data, but the backup folder %s has restore points of cluster \"%s\", so the member waits to join that cluster. If no member has the data any more, stop the members and %s. To begin a new cluster instead, empty the folder or name another"
+              .formatted(location, ownership.member().clusterId(), ownership.restoreStep()));
     }
     return hasLooked || ownership.member().nowNanos() - startNanos >= FIRST_LOOK_NANOS
         ? Optional.empty()

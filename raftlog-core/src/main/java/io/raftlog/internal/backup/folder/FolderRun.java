@@ -83,8 +83,11 @@ final class FolderRun {
     this.member = ownership.member();
     this.newest = Optional.ofNullable(newest);
     this.previous = this.newest.filter(ownership::isOwn).orElse(null);
-    if (newest != null && previous == null && !takesOver) {
-      throw ownership.foreign();
+    if (newest != null && previous == null) {
+      if (!takesOver) {
+        throw ownership.foreign(newest);
+      }
+      ownership.checkMayTakeOver(newest);
     }
     this.sequence = newest == null ? 1 : newest.file().sequence() + 1;
     this.millis = member.nowMillis();

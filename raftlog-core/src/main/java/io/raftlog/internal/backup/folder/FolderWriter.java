@@ -62,8 +62,18 @@ public final class FolderWriter {
   public BackupRun addOnRequest(boolean takeOver) throws IOException {
     Turn now = look();
     Optional<Point> newest = Optional.ofNullable(now.newest());
+    if (newest.isPresent() && !member.hasData()) {
+      // The member does not bootstrap, so a run might wait in vain for a leader.
+      throw new IOException(
+          "this member has no data to back up. If other members have the data, ask one of them, or retry when this member has joined them. Otherwise stop the members and "
+              + ownership.restoreStep());
+    }
     boolean takesOver = takeOver && newest.isPresent() && !ownership.isOwn(newest.get());
     if (takesOver) {
+      if (member.isReady()) {
+        // The run checks this too, but nobody should first be told to wait for the owner.
+        ownership.checkMayTakeOver(newest.get());
+      }
       checkOwnerIsGone(now, newest.get());
     }
     Set<String> incomplete =

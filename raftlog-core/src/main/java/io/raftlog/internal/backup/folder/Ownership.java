@@ -1,6 +1,8 @@
 package io.raftlog.internal.backup.folder;
 
 import io.raftlog.internal.backup.RunningBackup;
+import io.raftlog.internal.raft.state.HardState;
+import io.raftlog.internal.shared.SuggestedCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.HashSet;
@@ -38,12 +40,14 @@ record Ownership(BackupFolder folder, RunningBackup.Member member) {
 
   /** Whether the member's cluster wrote a point. False may mean that its logs have not formed. */
   boolean isOwn(Point point) {
+    return hasAnyOf(point, ownFormations());
+  }
+
+  private Set<String> ownFormations() {
     Set<String> own = new HashSet<>(member.folders().formations());
     own.add(member.catalogFormation());
-    member
-        .running()
-        .forEach(source -> source.log().status().formationId().ifPresent(id -> own.add("" + id)));
-    return hasAnyOf(point, own);
+    member.formations().forEach(id -> own.add(id.toString()));
+    return own;
   }
 
   static boolean hasAnyOf(Point point, Set<String> formations) {
@@ -62,11 +66,40 @@ record Ownership(BackupFolder folder, RunningBackup.Member member) {
         .filter(id -> !id.isEmpty());
   }
 
-  /** Returns the failure for a point that {@link #isOwn} rejects. */
-  IOException foreign() {
+  /** Returns the failure for a newest point that {@link #isOwn} rejects. */
+  IOException foreign(Point newest) throws IOException {
+    checkMayTakeOver(newest);
     return new IOException(
-        "another cluster named \"%s\" wrote its newest restore point. If this cluster is its restored successor, run `raftlog backup %s --take-over` or ClusterBackup.takeOver. If this cluster has started on empty disks by accident, restore it first. Otherwise give it a folder of its own"
-            .formatted(member.clusterId(), folder.location()));
+        "another cluster named \"%s\" wrote its newest restore point. If this cluster replaces that cluster, run `%s` or ClusterBackup.takeOver. Otherwise give this cluster a folder of its own"
+            .formatted(
+                member.clusterId(), SuggestedCommand.of("backup --take-over", folder.location())));
+  }
+
+  /**
+   * Checks that this cluster was restored, or has written to the folder before. Any other cluster
+   * lacks the folder's records, and a restore of its newest point would silently lack them too. The
+   * member's logs must have been bootstrapped.
+   */
+  void checkMayTakeOver(Point newest) throws IOException {
+    // A cluster that was restored from a point without logs has no imported log.
+    if (newest.logs().isEmpty()
+        || member.formations().stream().anyMatch(HardState::isOfImport)
+        || member.folders().contains(folder.location())
+        || folder.chains().stream().map(Chain::formation).anyMatch(ownFormations()::contains)) {
+      return;
+    }
+    throw new IOException(
+        "another cluster named \"%s\" wrote its newest restore point, and this cluster cannot continue that backup, because it started on empty disks and was not restored. To get the folder's records back, stop the members, move their data directories aside, and %s. To keep this cluster instead, give it another folder, or empty this folder"
+            .formatted(member.clusterId(), restoreStep()));
+  }
+
+  /** Tells an operator how to restore the stopped members from the folder. */
+  String restoreStep() {
+    String command =
+        "restore --dir DIRECTORY --cluster %s --id %s"
+            .formatted(SuggestedCommand.quote(member.clusterId()), member.id());
+    return "run `%s` with this member's data directory, and likewise for each other member"
+        .formatted(SuggestedCommand.of(command, folder.location()));
   }
 
   /**
@@ -76,14 +109,14 @@ record Ownership(BackupFolder folder, RunningBackup.Member member) {
   void checkMayBegin() throws IOException {
     if (member.folders().contains(folder.location())) {
       throw new IOException(
-          "its restore points have disappeared; mount its volume, or begin a new backup with `raftlog backup %s`"
-              .formatted(folder.location()));
+          "its restore points have disappeared; mount its volume, or begin a new backup with `%s`"
+              .formatted(folder.backupCommand()));
     }
     String first = member.firstVoter();
     if (!first.equals(member.id())) {
       throw new NotBegunException(
-          "it has no restore point yet, and member %s writes the first; check that all members share the folder, or run `raftlog backup %s` if %s is down"
-              .formatted(first, folder.location(), first));
+          "it has no restore point yet, and member %s writes the first; check that all members share the folder, or run `%s` if %s is down"
+              .formatted(first, folder.backupCommand(), first));
     }
   }
 

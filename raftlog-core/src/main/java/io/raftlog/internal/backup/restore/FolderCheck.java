@@ -122,7 +122,7 @@ public record FolderCheck(
     if (!newest.equals(working)) {
       problems.add(
           "the newest restore point, %s, cannot be restored; %s"
-              .formatted(newest.file().name(), WorkingPoint.describe(working)));
+              .formatted(newest.file().name(), WorkingPoint.describe(folder, newest, working)));
     }
   }
 

@@ -54,10 +54,13 @@ public final class FolderRecords {
       wantsMore = records.read(action);
     } catch (FolderFiles.CorruptException e) {
       Point end = history.point();
-      Point working = end == null ? null : WorkingPoint.find(folder, end, log);
+      if (end == null) {
+        throw e;
+      }
+      Point working = WorkingPoint.find(folder, end, log);
       throw working == null || working.equals(end)
           ? e
-          : new IOException(e.getMessage() + "; " + WorkingPoint.describe(working), e);
+          : new IOException(e.getMessage() + "; " + WorkingPoint.describe(folder, end, working), e);
     }
     if (wantsMore && until != null) {
       records.checkEnd(newest);

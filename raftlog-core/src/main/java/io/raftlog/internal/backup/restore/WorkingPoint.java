@@ -48,15 +48,31 @@ final class WorkingPoint {
   static IOException explain(
       IOException failure, BackupFolder folder, Point from, @Nullable String log)
       throws IOException {
-    String advice = describe(find(folder, from, log));
+    String advice = describe(folder, from, find(folder, from, log));
     return new IOException(FolderCheck.describe(failure) + "; " + advice, failure);
   }
 
-  static String describe(@Nullable Point working) {
-    return working == null
-        ? "no earlier restore point has all its files either"
-        : "the newest restore point that has all its files is complete until %s: use --at %s"
-            .formatted(Instant.ofEpochMilli(working.completeMillis() - 1), working.file().name());
+  /** Says what to do about a point that lacks a file, given the result of {@link #find}. */
+  static String describe(BackupFolder folder, Point broken, @Nullable Point working)
+      throws IOException {
+    // Only the folder's owner can copy files again.
+    boolean isOfOwner = broken.firstSequence() == FolderPoints.newest(folder).firstSequence();
+    String repair =
+        isOfOwner
+            ? "if the cluster is still running, first run `%s`, which copies missing files again. Otherwise, "
+                .formatted(folder.backupCommand())
+            : "";
+    if (working == null) {
+      return repair + "no earlier restore point has all its files";
+    }
+    return repair
+        + "the newest restore point that has all its files is complete until %s, and %s: use --at %s"
+            .formatted(
+                Instant.ofEpochMilli(working.completeMillis() - 1),
+                working.firstSequence() == broken.firstSequence()
+                    ? "the same cluster wrote it"
+                    : "another, earlier cluster wrote it, so it has none of the later cluster's new records. To accept that loss",
+                working.file().name());
   }
 
   /** Returns null if the point works, and otherwise a test for the points that need the same. */

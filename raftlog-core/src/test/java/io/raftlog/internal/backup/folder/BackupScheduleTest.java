@@ -31,7 +31,7 @@ class BackupScheduleTest {
 
   @BeforeEach
   void createFolder(@TempDir Path parent) throws IOException {
-    path = Files.createDirectory(parent.resolve("shop"));
+    path = Files.createDirectory(parent.resolve("my shop"));
     cluster.log("orders");
   }
 
@@ -199,7 +199,7 @@ class BackupScheduleTest {
   void shouldLeaveTheFolderOfALostClusterAloneUntilItIsTakenOver() throws IOException {
     run(31, member(0));
     List<Path> before = files();
-    cluster.replace();
+    cluster.restore();
     BackupSchedule[] members = {member(0), member(1)};
 
     run(600, members);
@@ -207,7 +207,7 @@ class BackupScheduleTest {
     assertThatIOException()
         .isThrownBy(() -> members[0].addOnRequest(false))
         .withMessageContaining("--take-over");
-    assertThat(failure(members[1])).contains("raftlog backup " + path + " --take-over");
+    assertThat(failure(members[1])).contains("`raftlog backup '" + path + "' --take-over`");
     assertThat(files()).isEqualTo(before);
 
     members[1].addOnRequest(true);
@@ -216,10 +216,62 @@ class BackupScheduleTest {
     assertThat(points()).containsExactly("n0@0", "n0@30", "n1@631", "n1@661");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldRejectATakeOverByAClusterThatStartedEmpty(boolean isReady) throws IOException {
+    run(1, member(0));
+    List<Path> before = files();
+    cluster.replace();
+    BackupSchedule member = member(0);
+    run(isReady ? 1 : 100, member);
+    cluster.isReady = isReady;
+
+    assertThatIOException()
+        .isThrownBy(() -> member.addOnRequest(true))
+        .withMessageContaining("was not restored");
+    assertThat(failure(member)).contains("raftlog restore").doesNotContain("take-over");
+    assertThat(files()).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldTakeTheFolderBackFromARehearsal(boolean remembersFolder) throws IOException {
+    run(1, member(0));
+    FakeCluster rehearsal = new FakeCluster();
+    rehearsal.log("orders");
+    rehearsal.restore();
+    rehearsal.pass(ofSeconds(100));
+    new FolderWriter(path, rehearsal.member("n0")).addOnRequest(true);
+    if (remembersFolder) {
+      cluster.logs.clear();
+    } else {
+      cluster.forgetFolders();
+    }
+    BackupSchedule member = member(0);
+    run(200, member);
+    assertThat(failure(member)).contains("--take-over");
+
+    member.addOnRequest(true);
+
+    assertThat(member.status().isHealthy()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldRejectARequestToAMemberWithoutData(boolean takeOver) {
+    run(1, member(0));
+    cluster.replace();
+    cluster.hasData = false;
+
+    assertThatIOException()
+        .isThrownBy(() -> member(0).addOnRequest(takeOver))
+        .withMessageContaining("has no data");
+  }
+
   @Test
   void shouldRejectATakeOverForTwoOfTheOwnersIntervals() throws IOException {
     run(1, member(0, BackupOptions.DEFAULT.withInterval(ofSeconds(100))));
-    cluster.replace();
+    cluster.restore();
     BackupSchedule hasty = member(0, BackupOptions.DEFAULT.withInterval(ofSeconds(1)));
     cluster.pass(ofSeconds(198));
 
@@ -237,7 +289,7 @@ class BackupScheduleTest {
     cluster.skewMillis = ofDays(365).toMillis();
     run(1, member(0));
     cluster.skewMillis = 0;
-    cluster.replace();
+    cluster.restore();
     BackupSchedule member = member(0);
     run(60, member);
 
@@ -265,7 +317,7 @@ class BackupScheduleTest {
     BackupSchedule restarted = member(0);
 
     run(300, restarted);
-    assertThat(failure(restarted)).contains("have disappeared");
+    assertThat(failure(restarted)).contains("have disappeared", "`raftlog backup '" + path + "'`");
     assertThat(path).isEmptyDirectory();
 
     restarted.addOnRequest(false);
@@ -277,7 +329,8 @@ class BackupScheduleTest {
     BackupSchedule member = member(1);
 
     run(300, member);
-    assertThat(failure(member)).contains("member n0 writes the first");
+    assertThat(failure(member))
+        .contains("member n0 writes the first", "`raftlog backup '" + path + "'`");
     assertThat(path).isEmptyDirectory();
 
     member.addOnRequest(false);
@@ -349,8 +402,26 @@ class BackupScheduleTest {
   }
 
   @Test
+  void shouldFindAMissingPartAfter120Intervals() throws IOException {
+    BackupSchedule member = member(0, BackupOptions.DEFAULT.withInterval(ofSeconds(1)));
+    run(2, member);
+    isBusy = false;
+    BackupFolder folder = new BackupFolder(path);
+    Files.delete(folder.chains().get(0).parts().get(0).path());
+    cluster.pass(ofSeconds(117));
+    run(1, member);
+    assertThat(member.status().isHealthy()).isTrue();
+
+    // The look finds the gap, and the same round's backup fills it.
+    run(1, member);
+
+    FakeCluster.assertRestorable(folder, folder.newest().orElseThrow());
+  }
+
+  @Test
   void shouldFindAMissingCheckpointOnTheNextDayAndRepairItWithoutARequest() throws IOException {
-    BackupSchedule member = member(0);
+    // 120 of these intervals are longer than a day.
+    BackupSchedule member = member(0, BackupOptions.DEFAULT.withInterval(Duration.ofHours(1)));
     run(1, member);
     BackupFolder folder = new BackupFolder(path);
     Files.delete(folder.chains().get(0).checkpoints().get(0).path());
@@ -359,7 +430,8 @@ class BackupScheduleTest {
     run(1, member);
     assertThat(failure(member)).contains("lacks files");
     folder.endRepair(folder.requestedRepairs().get(0));
-    run(30, member);
+    cluster.pass(Duration.ofHours(1));
+    run(1, member);
 
     assertThat(member.status().isHealthy()).isTrue();
     FakeCluster.assertRestorable(folder, folder.newest().orElseThrow());
@@ -380,13 +452,15 @@ class BackupScheduleTest {
 
   @Test
   void shouldKeepAnEmptyMemberFromBootstrappingUntilTheFolderIsEmptied() throws IOException {
+    cluster.name = "our shop";
     run(1, member(0));
     cluster.replace();
     cluster.hasData = false;
     BackupSchedule member = member(0);
 
     run(20, member);
-    assertThat(member.bootstrapObstacle().orElseThrow()).contains("raftlog restore " + path);
+    assertThat(member.bootstrapObstacle().orElseThrow())
+        .contains("`raftlog restore '" + path + "' --dir DIRECTORY --cluster 'our shop' --id n0`");
     assertThat(failure(member)).contains("has no data");
     empty();
     Files.delete(path);

@@ -45,6 +45,7 @@ final class FakeCluster {
   String catalog = UUID.randomUUID().toString();
   long nanos;
   boolean hasData = true;
+  boolean isReady = true;
 
   /** Runs whenever a backup reads an entry. */
   Runnable onRead = () -> {};
@@ -90,6 +91,20 @@ final class FakeCluster {
   void replace() {
     catalog = UUID.randomUUID().toString();
     logs.values().forEach(log -> log.formation = UUID.randomUUID().toString());
+    forgetFolders();
+  }
+
+  /** Replaces the cluster by a restored copy, whose formation ids repeat their origin. */
+  void restore() {
+    replace();
+    for (Log log : logs.values()) {
+      long origin = UUID.randomUUID().getMostSignificantBits();
+      log.formation = new UUID(origin, origin).toString();
+    }
+  }
+
+  /** Has the effect of replacing each member's disk in turn. */
+  void forgetFolders() {
     memories.clear();
   }
 
@@ -122,7 +137,7 @@ final class FakeCluster {
 
       @Override
       public boolean isReady() {
-        return true;
+        return isReady;
       }
 
       @Override
@@ -153,6 +168,11 @@ final class FakeCluster {
       @Override
       public String catalogFormation() {
         return catalog;
+      }
+
+      @Override
+      public List<UUID> formations() {
+        return logs.values().stream().map(log -> UUID.fromString(log.formation)).toList();
       }
 
       @Override

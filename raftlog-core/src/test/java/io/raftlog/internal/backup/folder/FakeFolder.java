@@ -32,6 +32,7 @@ public final class FakeFolder {
   public final BackupFolder folder;
   private final List<LogEntry> entries = new ArrayList<>();
   private String formation = UUID.randomUUID().toString();
+  private long firstSequence = 1;
   private long term = 1;
   private long base;
   private long minute;
@@ -100,6 +101,12 @@ public final class FakeFolder {
     return trim(base).noOp();
   }
 
+  /** Lets another cluster write the following points. */
+  public FakeFolder takeOver() {
+    firstSequence = sequence();
+    return restore(base, entries.size());
+  }
+
   /** Deletes the entries up to an index, so that the next point begins a chain. */
   public FakeFolder trim(long base) {
     this.base = base;
@@ -130,7 +137,8 @@ public final class FakeFolder {
     long millis = minute(minute).toEpochMilli();
     Point.File file =
         folder.newPoint(newest == null ? null : newest.file(), sequence(), millis + 5, "n1");
-    newest = new Point(file, "shop", "", 1, "", millis + 1, 0, List.of(copied), List.of());
+    newest =
+        new Point(file, "shop", "", firstSequence, "", millis + 1, 0, List.of(copied), List.of());
     newest.write();
     return file.name();
   }

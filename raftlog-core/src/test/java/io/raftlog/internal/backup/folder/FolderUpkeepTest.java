@@ -162,7 +162,7 @@ class FolderUpkeepTest {
   }
 
   private void replaceTheCluster() throws IOException {
-    cluster.replace();
+    cluster.restore();
     cluster.pass(ofHours(1));
     new FolderWriter(folder.root(), member).addOnRequest(true);
   }

@@ -91,11 +91,32 @@ class FolderRecordsTest {
     log.at(30).append("three").point();
     Files.delete(log.chain().parts().get(2).path());
 
-    assertThatIOException().isThrownBy(this::readAll).withMessageEndingWith("--at " + working);
+    assertThatIOException()
+        .isThrownBy(this::readAll)
+        .withMessageEndingWith("the same cluster wrote it: use --at " + working);
     assertThat(read(working, null, null)).containsExactly("one", "two");
     assertThatIOException()
         .isThrownBy(() -> read(working, null, minute(30)))
         .withMessageContaining("records may be missing");
+  }
+
+  @Test
+  void shouldSuggestARepairFirstAndSayThatAnotherClusterWroteTheWorkingPoint() throws IOException {
+    String earlier = log.at(20).append("two").point();
+    log.at(30).takeOver().append("three").point();
+    Files.delete(log.chain().parts().get(0).path());
+    String[] advice = {
+      "`raftlog backup " + root + "`",
+      "until " + minute(20),
+      "another, earlier cluster",
+      "--at " + earlier
+    };
+
+    assertThatIOException()
+        .isThrownBy(() -> RestoreTime.ofPoint(root, null).cluster())
+        .satisfies(e -> assertThat(e.getMessage()).containsSubsequence(advice));
+    assertThat(String.join("; ", FolderCheck.of(root, text -> {}).problems()))
+        .containsSubsequence(advice);
   }
 
   @Test
