@@ -11,6 +11,9 @@ import io.raftlog.internal.cluster.GossipInbox;
 import io.raftlog.internal.format.entry.KeyProgress;
 import io.raftlog.internal.format.message.AppendRequest;
 import io.raftlog.internal.format.message.Envelope;
+import io.raftlog.internal.format.message.PreVoteRequest;
+import io.raftlog.internal.format.message.RaftMessage;
+import io.raftlog.internal.format.message.VoteRequest;
 import io.raftlog.internal.format.wire.Addressed;
 import io.raftlog.internal.format.wire.NodeHeartbeat;
 import io.raftlog.internal.format.wire.WireCodec;
@@ -45,6 +48,7 @@ class MemberLevelsTest {
   private final Map<NodeId, Integer> announced = new ConcurrentHashMap<>();
 
   private volatile int levelOfN3 = FeatureLevels.LAST_RELEASE;
+  private volatile boolean mayN1Lead = true;
   private volatile int levelOfLeader = FeatureLevels.ASSUMED_BY_LAST_RELEASE;
 
   @AfterEach
@@ -138,9 +142,10 @@ class MemberLevelsTest {
 
   /**
    * Starts members whose leader stamps its messages as the last release does while a member is
-   * silent. Returns n1, which is a follower.
+   * silent. Returns n1, which stays a follower, even if a busy host causes elections.
    */
   private RaftLogNode startWithASilentMember() {
+    mayN1Lead = false;
     for (String id : IDS) {
       start(
           id,
@@ -148,10 +153,6 @@ class MemberLevelsTest {
               sent.message() instanceof AppendRequest ? levelOfLeader : FeatureLevels.LAST_RELEASE);
     }
     nodes.forEach(node -> await().atMost(SOON).until(node::isReady));
-    RaftLog log = nodes.get(0).log("log");
-    if (log.status().role() == LogStatus.Role.LEADER) {
-      get(log.transferLeadership());
-    }
     return nodes.get(0);
   }
 
@@ -203,8 +204,12 @@ class MemberLevelsTest {
         return;
       }
       Addressed sent = codec.decode(frame.header().duplicate());
-      Envelope stamped =
-          sent.envelope().with(sent.envelope().message(), level.applyAsInt(sent.envelope()));
+      RaftMessage message = sent.envelope().message();
+      boolean isCampaign = message instanceof PreVoteRequest || message instanceof VoteRequest;
+      if (isCampaign && !mayN1Lead && sent.envelope().from().value().equals("n1")) {
+        return;
+      }
+      Envelope stamped = sent.envelope().with(message, level.applyAsInt(sent.envelope()));
       if (stamped.message() instanceof AppendRequest) {
         announced.put(to, stamped.featureLevel());
       }
