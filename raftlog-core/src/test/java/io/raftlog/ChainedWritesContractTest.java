@@ -11,22 +11,29 @@ import static io.raftlog.TestCluster.get;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A write that a callback of a handler's write begins belongs to the same call. */
 @Tag("slow")
 @SuppressWarnings("FutureReturnValueIgnored") // The consumer waits for its handler's writes.
 class ChainedWritesContractTest {
   /** Continues the first write with a second write. */
-  private interface Chain extends BiConsumer<CompletableFuture<Long>, Append> {}
+  private interface Chain extends BiConsumer<CompletableFuture<?>, Append> {}
 
   private interface Append {
     CompletableFuture<Long> start();
@@ -160,7 +167,7 @@ class ChainedWritesContractTest {
   }
 
   @Test
-  void shouldIgnoreForeignStagesAndTheApplicationsOwnExceptions() {
+  void shouldIgnoreForeignStagesAndRecoveredExceptions() {
     AtomicInteger calls = new AtomicInteger();
     pipeline.order(1, offset -> "key");
 
@@ -171,11 +178,206 @@ class ChainedWritesContractTest {
           CompletableFuture<Long> invoice = request(INVOICES, order.text());
           invoice.thenCompose(offset -> new CompletableFuture<>()).thenRunAsync(() -> {});
           invoice.thenRun(() -> LATER.execute(() -> request(AUDIT, "x").exceptionally(any -> -1L)));
-          invoice.thenRun(() -> List.of().iterator().next());
+          invoice.thenRun(ChainedWritesContractTest::fail).exceptionally(any -> null);
         });
 
     pipeline.awaitCommitted();
     assertThat(calls).hasValue(1);
+    assertThat(pipeline.texts(FAILED)).isEmpty();
+  }
+
+  private static void fail() {
+    throw new UncheckedIOException(new IOException("the template service is down"));
+  }
+
+  /** Gives each handler one record, which must become a dead letter. */
+  private void assertEachUsesAnAttempt(
+      ConsumeOptions options, List<ConsumeHandler<String>> handlers) {
+    pipeline.order(handlers.size(), offset -> "key " + offset);
+
+    pipeline.consume(options, order -> handlers.get((int) order.offset()).handle(order.text()));
+
+    pipeline.awaitCommitted();
+    assertThat(pipeline.texts(FAILED))
+        .containsExactlyInAnyOrderElementsOf(numbers(handlers.size()));
+  }
+
+  /** Returns a chain whose write is stored, and which then waits for another service. */
+  private CompletableFuture<Object> stuckBehindWrite(String id) {
+    CompletableFuture<Long> write = request(INVOICES, id);
+    write.join();
+    return write.thenCompose(offset -> new CompletableFuture<>());
+  }
+
+  @Test
+  void shouldUseAnAttemptForATimeoutOfAChainWhoseWritesAreStored() {
+    assertEachUsesAnAttempt(
+        STRICT,
+        List.of(
+            id -> stuckBehindWrite(id).get(1, MILLISECONDS),
+            ConsumeHandler.awaiting(id -> stuckBehindWrite(id).orTimeout(1, MILLISECONDS))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldApplyTheHandlersTimeoutToACallback(boolean awaits) {
+    Function<String, CompletableFuture<?>> hanging =
+        id -> request(INVOICES, id).thenRunAsync(() -> {}, neverRun -> {});
+
+    assertEachUsesAnAttempt(
+        STRICT.withAttempts(2).withHandlerTimeout(Duration.ofMillis(100)),
+        List.of(
+            awaits
+                ? ConsumeHandler.awaiting(hanging)
+                : id -> {
+                  var unused = hanging.apply(id);
+                }));
+  }
+
+  @Test
+  void shouldUseAnAttemptForACallbacksException() {
+    Runnable failing = ChainedWritesContractTest::fail;
+    assertEachUsesAnAttempt(
+        STRICT,
+        List.of(
+            id -> request(INVOICES, id).thenRun(failing),
+            id -> request(INVOICES, id).runAfterBoth(request(NARROW, id), failing),
+            id ->
+                request(INVOICES, id)
+                    .thenRunAsync(
+                        () -> {
+                          throw new AssertionError();
+                        })));
+  }
+
+  @Test
+  void shouldUseAnAttemptIfACallbackIsSkippedOnAHealthyLog() {
+    assertEachUsesAnAttempt(
+        STRICT, List.of(id -> stuckBehindWrite(id).thenRun(() -> {}).cancel(true)));
+  }
+
+  @Test
+  void shouldRedeliverWithoutAnAttemptIfACallbackAsksForIt() {
+    AtomicInteger callbacks = new AtomicInteger();
+    pipeline.order(1, offset -> "key");
+
+    pipeline.consume(
+        STRICT,
+        order ->
+            request(INVOICES, order.text())
+                .thenRun(
+                    () -> {
+                      if (callbacks.incrementAndGet() == 1) {
+                        throw new RetryLaterException("down", Duration.ZERO);
+                      }
+                    }));
+
+    pipeline.awaitCommitted();
+    assertThat(callbacks).hasValue(2);
+    assertThat(pipeline.texts(FAILED)).isEmpty();
+  }
+
+  /** Runs each chain in its own group while the first write hangs, and counts the handler calls. */
+  private int runInOutage(List<Chain> chains) {
+    AtomicInteger calls = new AtomicInteger();
+    pipeline.order(1, offset -> "key");
+    List<Producer> producers =
+        numbers(chains.size()).stream().map(id -> get(app.log(INVOICES).producer(id))).toList();
+    pipeline.disk(INVOICES).hang();
+    List<ConsumerFeed> feeds = new ArrayList<>();
+    for (Chain chain : chains) {
+      String id = "" + feeds.size();
+      // Unlike a request, a producer's append is not withdrawn when its future times out.
+      Producer invoices = producers.get(feeds.size());
+      ConsumeHandler<LogRecord> handler =
+          order -> {
+            CompletableFuture<?> first = invoices.append(Message.ofText(id));
+            if (calls.incrementAndGet() > chains.size()) {
+              first.join(); // A redelivery must not time out on a busy machine.
+            }
+            chain.accept(first, () -> request(NARROW, id));
+          };
+      feeds.add(app.log(Pipeline.ORDERS).consume("group-" + id, STRICT, handler));
+    }
+    feeds.forEach(feed -> soon(() -> feed.status().problem().contains("has no outcome")));
+    pipeline.disk(INVOICES).resume();
+    feeds.forEach(feed -> soon(() -> feed.status().handled() == 1));
+    assertThat(pipeline.texts(FAILED)).isEmpty();
+    return calls.get();
+  }
+
+  @Test
+  void shouldRedeliverWithoutAnAttemptIfAnOutageSkipsACallback() {
+    List<Chain> chains =
+        List.of(
+            (first, second) -> first.orTimeout(50, MILLISECONDS).thenRun(second::start),
+            (first, second) -> first.thenRun(second::start).orTimeout(50, MILLISECONDS),
+            (first, second) -> first.thenRun(second::start).cancel(true),
+            (first, second) -> first.handle((offset, thrown) -> second.start()).cancel(true));
+
+    runInOutage(chains);
+
+    assertThat(pipeline.texts(NARROW)).containsExactlyInAnyOrderElementsOf(numbers(chains.size()));
+  }
+
+  @Test
+  void shouldNotRedeliverAfterATimeoutThatIsRecoveredOrSkipsNothing() {
+    List<Chain> chains =
+        List.of(
+            (first, second) -> first.orTimeout(50, MILLISECONDS),
+            (first, second) -> first.exceptionally(any -> null).orTimeout(50, MILLISECONDS),
+            (first, second) ->
+                first.thenRun(second::start).completeOnTimeout(null, 50, MILLISECONDS),
+            (first, second) ->
+                first.thenRun(second::start).orTimeout(50, MILLISECONDS).exceptionally(any -> null),
+            (first, second) ->
+                first
+                    .orTimeout(50, MILLISECONDS)
+                    .thenRun(second::start)
+                    .thenRun(() -> {})
+                    .handleAsync((result, thrown) -> 0, LATER));
+
+    assertThat(runInOutage(chains)).isEqualTo(chains.size());
+  }
+
+  @Test
+  void shouldKeepFewerRecordsInFlightAfterAChainedWriteIsRejected() {
+    int orders = 60;
+    Producer audit = get(app.log(AUDIT).producer(GROUP));
+    pipeline.order(orders, offset -> "key " + offset);
+
+    pipeline.consume(
+        STRICT,
+        order ->
+            audit
+                .append(Message.ofText(order.text()))
+                .thenCompose(offset -> request(NARROW, order.text())));
+
+    pipeline.awaitCommitted();
+    assertThat(pipeline.texts(NARROW)).hasSize(orders);
+    assertThat(pipeline.texts(AUDIT)).hasSizeLessThan(3 * orders);
+  }
+
+  @Test
+  void shouldUseNoAttemptIfACallbackCannotWaitForCapacity() {
+    Producer narrow = get(app.log(NARROW).producer(GROUP));
+    pipeline.order(12, offset -> "key " + offset);
+
+    pipeline.consume(
+        STRICT,
+        order ->
+            request(INVOICES, order.text())
+                .thenRun(
+                    () -> {
+                      try {
+                        narrow.send(Message.ofText(order.text()));
+                      } catch (InterruptedException e) {
+                        throw new AssertionError(e);
+                      }
+                    }));
+
+    pipeline.awaitCommitted();
+    assertThat(pipeline.texts(NARROW)).containsAll(numbers(12));
     assertThat(pipeline.texts(FAILED)).isEmpty();
   }
 

@@ -1,5 +1,6 @@
 package io.raftlog.internal.consumer.delivery;
 
+import io.raftlog.BackpressureException;
 import io.raftlog.LogRecord;
 import io.raftlog.RetryLaterException;
 import io.raftlog.internal.consumer.call.ConsumeCall;
@@ -41,7 +42,7 @@ final class Delivery {
   /**
    * A call of the handler that is running.
    *
-   * @param waitedNanos for how long the delivery's writes had been pending before the call
+   * @param waitedNanos for how long the delivery had waited for logs before the call
    */
   record Running(SliceBatch batch, long sinceNanos, long waitedNanos) {}
 
@@ -70,6 +71,11 @@ final class Delivery {
   final long queuedNanos;
   final HandlerWrites writes;
 
+  /**
+   * Whether a call has exceeded the handler's timeout. Used only by the consumer's serial tasks.
+   */
+  boolean hasTimedOut;
+
   private final ConsumeCall call;
   private final Slice slice;
   private final List<LogRecord> records;
@@ -90,6 +96,8 @@ final class Delivery {
   private volatile @Nullable Runnable interrupt;
   private volatile boolean hasReturned;
   private boolean isAbandoned;
+  private int settledCalls;
+  private @Nullable Running oldestUnsettled;
 
   /** Written before {@link #running}, which publishes it. */
   private long lastCalledOffset = -1;
@@ -191,7 +199,16 @@ final class Delivery {
     long position = slice.position();
     boolean isRetry =
         position <= records.get(0).offset() && (firstAttempt > 1 || firstFailures > 0);
-    return isRetry || (position <= lastCalledOffset && call.store().isPresent());
+    return isRetry || (position <= lastCalledOffset && call.store().isPresent()) || isWindowFull();
+  }
+
+  private boolean isWindowFull() {
+    lock.lock();
+    try {
+      return unsettled.size() >= slice.window.calls();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Calls the handler. Returns its failure, or null. */
@@ -208,15 +225,32 @@ final class Delivery {
     if (thrown == null) {
       return null;
     }
-    RetryLaterException later = findRetryLater(thrown);
-    if (later == null && !missingLogs.isLongMissing(thrown, writes.logOfFailure(thrown))) {
-      later =
-          faults(current.batch).ofHandler(thrown, writes.awaitedLog(), writes.slowLog() != null);
-    }
+    RetryLaterException later = waitAfter(thrown, current.batch, writes.awaitedLog());
     long now = call.nowNanos();
     boolean isReleasing = slice.isRetired() || !mayHandle.test(now);
     boolean mayRetry = later != null || mayRetry(thrown);
     return new Failed(current.batch, ownNanos(current, now), thrown, mayRetry, later, isReleasing);
+  }
+
+  /**
+   * Returns the wait after the handler or a callback has thrown, or null if that uses an attempt.
+   */
+  private @Nullable RetryLaterException waitAfter(
+      Throwable thrown, SliceBatch batch, @Nullable String awaitedLog) {
+    RetryLaterException later = findRetryLater(thrown);
+    return later != null || missingLogs.isLongMissing(thrown, writes.logOfFailure(thrown))
+        ? later
+        : faults(batch).ofHandler(thrown, awaitedLog, writes.slowLog() != null);
+  }
+
+  private @Nullable RetryLaterException waitAfter(HandlerWrites.Failure failure, SliceBatch batch) {
+    if (failure.isOfCallback()) {
+      // Only a slow log excuses a timeout. One that a healthy log cannot meet would recur forever.
+      return waitAfter(failure.cause(), batch, writes.slowLog());
+    }
+    return missingLogs.isLongMissing(failure.cause(), failure.logId())
+        ? null
+        : faults(batch).ofWrite(failure.logId(), failure.cause());
   }
 
   private WriteFaults faults(SliceBatch batch) {
@@ -272,6 +306,8 @@ final class Delivery {
     for (Ended next = unsettled.peek(); next != null && hasSucceeded(next); ) {
       settled += advance(next.batch, next.nanos, next.nextOffset);
       unsettled.remove();
+      settledCalls++;
+      oldestUnsettled = null;
       next = unsettled.peek();
     }
     return settled;
@@ -302,11 +338,16 @@ final class Delivery {
     }
     writes.release();
     if (first == null) {
+      slice.window.succeeded(settledCalls);
       return null;
     }
     HandlerWrites.Failure write = writes.failureBefore(first.writesEnd);
     if (write != null && write.cause() instanceof HandlerWrites.WithheldWrites) {
       slice.withheldOffset = first.batch.lastOffset();
+    }
+    if (write != null
+        && Causes.of(write.cause()).anyMatch(BackpressureException.class::isInstance)) {
+      slice.window.overflowed(settledCalls);
     }
     Failed thrown = first.thrown;
     if (write == null) {
@@ -315,10 +356,7 @@ final class Delivery {
     if (thrown != null && findRetryLater(thrown.cause) != null) {
       return thrown;
     }
-    RetryLaterException later =
-        missingLogs.isLongMissing(write.cause(), write.logId())
-            ? null
-            : faults(first.batch).ofWrite(write.logId(), write.cause());
+    RetryLaterException later = waitAfter(write, first.batch);
     if (later == null && thrown != null) {
       return thrown;
     }
@@ -358,7 +396,7 @@ final class Delivery {
   }
 
   /**
-   * Returns for how long a call has been running, without the time in which writes were pending.
+   * Returns for how long a call has been running, without the time in which it waited for a log.
    */
   long ownNanos(Running current, long nowNanos) {
     long waitedNanos = writes.waitedNanos() - current.waitedNanos;
@@ -385,6 +423,24 @@ final class Delivery {
         Objects.requireNonNull(interrupt).run();
       }
       return isAbandoned;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Returns the oldest call that has not settled, once the handler's thread has returned, or null.
+   * The call's own time continues from this method's first result, because its callbacks may have
+   * queued behind those of earlier calls until then.
+   */
+  @Nullable Running oldestUnsettled(long nowNanos) {
+    lock.lock();
+    try {
+      Ended first = hasReturned ? unsettled.peek() : null;
+      if (first != null && oldestUnsettled == null) {
+        oldestUnsettled = new Running(first.batch, nowNanos - first.nanos, writes.waitedNanos());
+      }
+      return oldestUnsettled;
     } finally {
       lock.unlock();
     }

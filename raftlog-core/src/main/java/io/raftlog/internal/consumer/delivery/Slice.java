@@ -5,6 +5,7 @@ import io.raftlog.LogRecord;
 import io.raftlog.internal.consumer.call.ConsumeCall;
 import io.raftlog.internal.consumer.failures.Attempts;
 import io.raftlog.internal.consumer.failures.BatchLimit;
+import io.raftlog.internal.consumer.failures.CallWindow;
 import io.raftlog.internal.consumer.failures.LongWait;
 import io.raftlog.internal.consumer.keys.WaitingKeys;
 import io.raftlog.internal.consumer.writes.HandlerWrites;
@@ -99,6 +100,7 @@ public final class Slice {
   public final SliceClaim claim;
   final Attempts attempts;
   final BatchLimit batchLimit;
+  final CallWindow window = new CallWindow();
   final LongWait longWait;
   final KeyTurns turns;
   final ReadPace pace = new ReadPace();

@@ -270,7 +270,7 @@ public final class SliceWork {
     // Look before settling, so that no call can settle after this step has ended the delivery.
     boolean isDone = delivery.isDone() || (slice.isRetired() && !delivery.hasThread());
     Delivery.Running running = delivery.running();
-    boolean waitsForWrites = delivery.writes.isPending();
+    boolean waitsForWrites = delivery.writes.isWaitingForLog();
     int settled = delivery.settle();
     if (settled > 0) {
       handled(slice, settled, false);
@@ -279,18 +279,34 @@ public final class SliceWork {
       delivered(slice, delivery, () -> {});
     } else if (running != null) {
       watch(slice, delivery, running, waitsForWrites, now);
+    } else if (!waitsForWrites) {
+      watchCallbacks(slice, delivery, now);
     }
+  }
+
+  /**
+   * Applies the handler's timeout to a call that has returned, and waits only for its callbacks.
+   */
+  private void watchCallbacks(Slice slice, Delivery delivery, long now) {
+    Delivery.Running oldest = delivery.oldestUnsettled(now);
+    if (oldest != null && isTimedOut(delivery, oldest, now)) {
+      timedOut(slice, delivery, oldest);
+    }
+  }
+
+  private boolean isTimedOut(Delivery delivery, Delivery.Running running, long now) {
+    long nanos = delivery.ownNanos(running, now);
+    return call.options().handlerTimeout().filter(limit -> nanos >= limit.toNanos()).isPresent();
+  }
+
+  private void timedOut(Slice slice, Delivery delivery, Delivery.Running running) {
+    delivery.hasTimedOut = true;
+    delivered(slice, delivery, () -> retries.timedOut(slice, running.batch()));
   }
 
   private void watch(
       Slice slice, Delivery delivery, Delivery.Running running, boolean waitsForWrites, long now) {
-    long nanos = delivery.ownNanos(running, now);
-    boolean isTimedOut =
-        !waitsForWrites
-            && call.options()
-                .handlerTimeout()
-                .filter(limit -> nanos >= limit.toNanos())
-                .isPresent();
+    boolean isTimedOut = !waitsForWrites && isTimedOut(delivery, running, now);
     // Stop waiting for the handler when the close is overdue, or when the call hangs and the slice
     // is fenced. Otherwise a skip, a seek or a close could not free a slice whose handler never
     // returns.
@@ -300,7 +316,7 @@ public final class SliceWork {
                 || (now - running.sinceNanos() >= Timings.HUNG_NANOS && slice.isFenced()));
     if (isTimedOut && delivery.tryAbandon(running, true)) {
       fitness.abandoned.add(delivery, running);
-      delivered(slice, delivery, () -> retries.timedOut(slice, running.batch()));
+      timedOut(slice, delivery, running);
     } else if (isUnwanted && delivery.tryAbandon(running, false)) {
       LOG.warn(
           "{} offset={} releases a slice although its handler has not returned",

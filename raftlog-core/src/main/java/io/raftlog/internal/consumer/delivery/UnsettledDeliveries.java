@@ -13,7 +13,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnsettledDeliveries {
   /** Holds no records, whose memory has returned to the budget. */
-  private record Unsettled(int slice, int slices, long from, long to, HandlerWrites writes) {
+  private record Unsettled(
+      int slice, int slices, long from, long to, HandlerWrites writes, boolean hasTimedOut) {
+    /** After a timeout, a callback may hang forever, so only the writes count. */
+    boolean isPending() {
+      return hasTimedOut ? writes.isWaitingForLog() : writes.isPending();
+    }
+
     boolean covers(Slice other, long offset) {
       return offset >= from && offset <= to && (slices != other.count || slice == other.index);
     }
@@ -30,7 +36,8 @@ final class UnsettledDeliveries {
               slice.count,
               slice.position(),
               delivery.lastCalledOffset(),
-              delivery.writes));
+              delivery.writes,
+              delivery.hasTimedOut));
     }
   }
 
@@ -39,7 +46,7 @@ final class UnsettledDeliveries {
     if (deliveries.isEmpty()) {
       return null;
     }
-    deliveries.removeIf(each -> !each.writes.isPending());
+    deliveries.removeIf(each -> !each.isPending());
     return deliveries.stream()
         .filter(each -> each.covers(slice, offset))
         .map(Unsettled::writes)

@@ -13,6 +13,7 @@ import io.raftlog.internal.shared.writes.WriteOwner;
 import io.raftlog.internal.subscription.DeliveryThreads;
 import io.raftlog.internal.support.TaskTimer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -72,6 +73,8 @@ public final class HandlerWrites extends HandlerScope {
     boolean isDecided;
     boolean isRecovered;
     boolean isPolled;
+    boolean isSkipped;
+    boolean isCountedAsUndecided;
     boolean hasWithheld;
     int recoveries;
     @Nullable Throwable failure;
@@ -171,10 +174,32 @@ public final class HandlerWrites extends HandlerScope {
     }
 
     @Override
-    public void callbackFailed(Throwable thrown) {
-      if (logOfFailure(thrown) != null || WriteFaults.isOfLog(thrown)) {
-        update(this, () -> failure = thrown);
+    public @Nullable Entry tryAddCallback() {
+      lock.lock();
+      try {
+        var next = pending.ceilingEntry(Place.first(firstOfRecord));
+        boolean isPending = next != null && next.getValue().firstOfRecord == firstOfRecord;
+        boolean isRunning =
+            HandlerWrites.this.equals(owner()) && results.firstOfRecord() == firstOfRecord;
+        return isPending || isRunning ? chain(logId, null, false) : null;
+      } finally {
+        lock.unlock();
       }
+    }
+
+    @Override
+    public void callbackFailed(Throwable thrown) {
+      update(this, () -> failure = thrown);
+    }
+
+    @Override
+    public void callbackSkipped(Throwable cause) {
+      update(
+          this,
+          () -> {
+            isSkipped = true;
+            failure = Objects.requireNonNullElse(failure, cause);
+          });
     }
 
     @Override
@@ -214,7 +239,7 @@ public final class HandlerWrites extends HandlerScope {
         slowLog = logId;
       }
       if (cause != null) {
-        lastFailure = new Failure(logId, cause);
+        lastFailure = new Failure(logId, cause, false);
       }
       hasLostProducer |= cause instanceof SequenceReusedException && is(WriteOrder.Kind.PRODUCER);
     }
@@ -227,13 +252,22 @@ public final class HandlerWrites extends HandlerScope {
           || (owner instanceof Tracked callback
               && callback.order == null
               && callback.belongsTo(HandlerWrites.this))) {
-        update(this, () -> maybeRecover(cause));
+        // A handler that catches the timeout of its wait may expect the chain to continue.
+        update(this, () -> maybeRecover(isSkipped ? null : cause));
       }
     }
 
     @Override
     public void timedOut() {
-      timedOutLog = logId;
+      lock.lock();
+      try {
+        pending.subMap(Place.first(place.number), Place.first(place.number + 1)).values().stream()
+            .filter(write -> !write.isDecided)
+            .findFirst()
+            .ifPresent(write -> timedOutLog = write.logId);
+      } finally {
+        lock.unlock();
+      }
     }
 
     @Override
@@ -260,7 +294,7 @@ public final class HandlerWrites extends HandlerScope {
     private void maybeRecover(@Nullable Throwable seen) {
       if (seen == null
           || failure instanceof WithheldWrites
-          || Causes.of(seen).noneMatch(cause -> cause.equals(failure))) {
+          || Causes.of(seen).noneMatch(this::showsFailure)) {
         return;
       }
       if (hasWithheld) {
@@ -268,6 +302,12 @@ public final class HandlerWrites extends HandlerScope {
       } else {
         isRecovered = true;
       }
+    }
+
+    /** After a failure, {@code whenComplete} passes its callback's exception on as suppressed. */
+    private boolean showsFailure(Throwable seen) {
+      return seen.equals(failure)
+          || (order == null && Arrays.asList(seen.getSuppressed()).contains(failure));
     }
   }
 
@@ -284,8 +324,12 @@ public final class HandlerWrites extends HandlerScope {
     }
   }
 
-  /** A write's failure from which the handler has not recovered. */
-  public record Failure(String logId, Throwable cause) {}
+  /**
+   * A failure from which the handler has not recovered.
+   *
+   * @param isOfCallback whether a callback has thrown or was skipped; otherwise a write has failed
+   */
+  public record Failure(String logId, Throwable cause, boolean isOfCallback) {}
 
   /**
    * The log for which the oldest pending write waits, and since when.
@@ -318,7 +362,8 @@ public final class HandlerWrites extends HandlerScope {
 
   private long chainedCount;
   private @Nullable Waiter waiter;
-  private long pendingSinceNanos;
+  private int undecided;
+  private long waitingSinceNanos;
   private long pastWaitNanos;
   private int attempt;
   private boolean isRepeated;
@@ -523,13 +568,20 @@ public final class HandlerWrites extends HandlerScope {
       unused = counts ? failed.put(write.place, write) : failed.remove(write.place);
       hasFailures = !failed.isEmpty();
     }
-    if (wasIdle == pending.isEmpty()) {
-      return false;
+    if (write.isCountedAsUndecided == write.isDecided) {
+      write.isCountedAsUndecided = !write.isDecided;
+      countUndecided(write.isDecided ? -1 : 1);
     }
-    long now = timer.nowNanos();
-    pastWaitNanos += wasIdle ? 0 : now - pendingSinceNanos;
-    pendingSinceNanos = now;
-    return !wasIdle;
+    return !wasIdle && pending.isEmpty();
+  }
+
+  private void countUndecided(int change) {
+    undecided += change;
+    if (undecided == 0) {
+      pastWaitNanos += timer.nowNanos() - waitingSinceNanos;
+    } else if (undecided == change) {
+      waitingSinceNanos = timer.nowNanos();
+    }
   }
 
   /** Whether a write from one number up to another, exclusive, is pending. Needs the lock. */
@@ -644,6 +696,14 @@ public final class HandlerWrites extends HandlerScope {
     return count > 0 && locked(() -> !pending.isEmpty());
   }
 
+  /**
+   * Whether a write has no outcome yet. Callbacks do not count, because they are the handler's
+   * code.
+   */
+  public boolean isWaitingForLog() {
+    return count > 0 && locked(() -> undecided > 0);
+  }
+
   /** Returns the earliest failure among the writes before a number, or null. */
   public @Nullable Failure failureBefore(long number) {
     if (!hasFailures) {
@@ -652,7 +712,10 @@ public final class HandlerWrites extends HandlerScope {
     lock.lock();
     try {
       return failed.headMap(Place.first(number)).values().stream()
-          .map(write -> new Failure(write.logId, Objects.requireNonNull(write.failure)))
+          .map(
+              write ->
+                  new Failure(
+                      write.logId, Objects.requireNonNull(write.failure), write.order == null))
           .findFirst()
           .orElse(null);
     } finally {
@@ -681,7 +744,7 @@ public final class HandlerWrites extends HandlerScope {
     }
     lock.lock();
     try {
-      return pastWaitNanos + (pending.isEmpty() ? 0 : timer.nowNanos() - pendingSinceNanos);
+      return pastWaitNanos + (undecided == 0 ? 0 : timer.nowNanos() - waitingSinceNanos);
     } finally {
       lock.unlock();
     }

@@ -79,12 +79,6 @@ public record WriteFaults(Duration delay, boolean hasLostProducer) {
         : null;
   }
 
-  /** Whether a log may have thrown an exception, for example to reject an oversized record. */
-  static boolean isOfLog(Throwable thrown) {
-    return findOwn(thrown) != null
-        || Causes.of(thrown).anyMatch(IllegalArgumentException.class::isInstance);
-  }
-
   /** Returns the outermost of raftlog's own exceptions among the causes, or null. */
   private static @Nullable Throwable findOwn(Throwable thrown) {
     return Causes.of(thrown)

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the result
  */
 public sealed class CheckedFuture<T extends @Nullable Object> extends CompletableFuture<T>
-    permits HandlerFuture {
+    permits TrackedStages {
   final Runnable onCheck;
 
   /** The write whose own future this is; null for a dependent stage or a flush. */
@@ -57,7 +57,7 @@ public sealed class CheckedFuture<T extends @Nullable Object> extends Completabl
         });
   }
 
-  private static void onOutcome(CompletableFuture<?> future, Consumer<@Nullable Throwable> action) {
+  static void onOutcome(CompletableFuture<?> future, Consumer<@Nullable Throwable> action) {
     BiFunction<@Nullable Object, @Nullable Throwable, Boolean> callback =
         (value, thrown) -> {
           action.accept(thrown);

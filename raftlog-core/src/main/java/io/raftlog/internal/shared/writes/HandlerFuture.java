@@ -8,15 +8,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the result
  */
-final class HandlerFuture<T extends @Nullable Object> extends CheckedFuture<T> {
+final class HandlerFuture<T extends @Nullable Object> extends TrackedStages<T> {
   private final HandlerScope.Entry entry;
 
   /** The stage on which this stage depends; null for the write's own future. */
@@ -64,7 +60,7 @@ final class HandlerFuture<T extends @Nullable Object> extends CheckedFuture<T> {
   @Override
   public boolean completeExceptionally(Throwable cause) {
     if (cause instanceof TimeoutException && !isDone()) {
-      entry.timedOut();
+      reportTimeout();
     }
     return completing(() -> super.completeExceptionally(cause));
   }
@@ -75,9 +71,15 @@ final class HandlerFuture<T extends @Nullable Object> extends CheckedFuture<T> {
   }
 
   private boolean completing(BooleanSupplier completion) {
-    return source == null
-        ? entry.<Boolean>runCallbacks(completion::getAsBoolean)
-        : completion.getAsBoolean();
+    HandlerScope.Entry owner = entry;
+    if (source != null) {
+      // A timer or the application completes this stage. The call must not settle before it has
+      // learned which callbacks that runs or skips.
+      owner = HandlerScope.owner() instanceof HandlerScope.Entry ? null : entry.tryAddCallback();
+    }
+    return owner == null
+        ? completion.getAsBoolean()
+        : owner.<Boolean>runCallbacks(completion::getAsBoolean);
   }
 
   @Override
@@ -86,9 +88,14 @@ final class HandlerFuture<T extends @Nullable Object> extends CheckedFuture<T> {
     try {
       return super.get(timeout, unit);
     } catch (TimeoutException e) {
-      entry.timedOut();
+      reportTimeout();
       throw e;
     }
+  }
+
+  private void reportTimeout() {
+    entry.timedOut();
+    chainedEntries().forEach(HandlerScope.Entry::timedOut);
   }
 
   @Override
@@ -114,19 +121,39 @@ final class HandlerFuture<T extends @Nullable Object> extends CheckedFuture<T> {
     entry.recoveryEnded(cause);
   }
 
-  /** Adds a stage with a callback of the application. */
-  private <U> CompletableFuture<U> chaining(
-      Function<StageCallback, CompletableFuture<U>> addStage) {
-    StageCallback added = new StageCallback(this, entry.logId());
-    CompletableFuture<U> stage = addStage.apply(added);
-    ((HandlerFuture<U>) stage).callback = added;
+  @Override
+  <U> CompletableFuture<U> chaining(Function<StageCallback, CompletableFuture<U>> addStage) {
+    HandlerFuture<U> stage = add(addStage, new StageCallback(this, entry, true));
+    // Unlike observe, this keeps the thread's owner, which shows whether the call is still running.
+    onOutcome(stage, stage::maybeReportSkip);
     return stage;
   }
 
-  /** Adds a stage that can replace this future's failure with a value. */
-  private <U> CompletableFuture<U> recovering(
-      Function<StageCallback, CompletableFuture<U>> addStage) {
-    CompletableFuture<U> stage = chaining(addStage);
+  @Override
+  <U> CompletableFuture<U> recovering(Function<StageCallback, CompletableFuture<U>> addStage) {
+    return watchRecovery(chaining(addStage));
+  }
+
+  @Override
+  <U> CompletableFuture<U> fallingBack(Function<StageCallback, CompletableFuture<U>> addStage) {
+    return watchRecovery(add(addStage, new StageCallback(this, entry, false)));
+  }
+
+  private static <U> HandlerFuture<U> add(
+      Function<StageCallback, CompletableFuture<U>> addStage, StageCallback added) {
+    HandlerFuture<U> stage = (HandlerFuture<U>) addStage.apply(added);
+    stage.callback = added;
+    return stage;
+  }
+
+  private void maybeReportSkip(@Nullable Throwable thrown) {
+    StageCallback own = callback;
+    if (own != null && thrown != null) {
+      own.stageFailed(thrown);
+    }
+  }
+
+  private <U> CompletableFuture<U> watchRecovery(CompletableFuture<U> stage) {
     reportRecovery(entry, stage);
     if (source != null) {
       observe(
@@ -158,6 +185,8 @@ final class HandlerFuture<T extends @Nullable Object> extends CheckedFuture<T> {
       if (stage.source != null) {
         stages.push(stage.source);
       }
+      // A stage runs its newest dependents first, so a recovery may precede the report of a skip.
+      stage.maybeReportSkip(failureOf(stage));
       StageCallback ran = stage.callback;
       HandlerScope.Entry failed = ran == null ? null : ran.failed();
       if (failed != null) {
@@ -170,8 +199,8 @@ final class HandlerFuture<T extends @Nullable Object> extends CheckedFuture<T> {
     return found;
   }
 
-  /** Returns an executor that keeps the call waiting while a callback is in its queue. */
-  private Executor tracked(Executor executor) {
+  @Override
+  Executor tracked(Executor executor) {
     Objects.requireNonNull(executor);
     return task -> {
       WriteOwner owner = HandlerScope.owner();
@@ -187,187 +216,5 @@ final class HandlerFuture<T extends @Nullable Object> extends CheckedFuture<T> {
         throw e;
       }
     };
-  }
-
-  @Override
-  public Executor defaultExecutor() {
-    return tracked(super.defaultExecutor());
-  }
-
-  @Override
-  public <U> CompletableFuture<U> thenApply(Function<? super T, ? extends U> action) {
-    return chaining(callback -> super.thenApply(callback.function(action)));
-  }
-
-  @Override
-  public <U> CompletableFuture<U> thenApplyAsync(Function<? super T, ? extends U> action) {
-    return thenApplyAsync(action, super.defaultExecutor());
-  }
-
-  @Override
-  public <U> CompletableFuture<U> thenApplyAsync(
-      Function<? super T, ? extends U> action, Executor executor) {
-    return chaining(callback -> super.thenApplyAsync(callback.function(action), tracked(executor)));
-  }
-
-  @Override
-  public CompletableFuture<Void> thenAccept(Consumer<? super T> action) {
-    return chaining(callback -> super.thenAccept(callback.consumer(action)));
-  }
-
-  @Override
-  public CompletableFuture<Void> thenAcceptAsync(Consumer<? super T> action) {
-    return thenAcceptAsync(action, super.defaultExecutor());
-  }
-
-  @Override
-  public CompletableFuture<Void> thenAcceptAsync(Consumer<? super T> action, Executor executor) {
-    return chaining(
-        callback -> super.thenAcceptAsync(callback.consumer(action), tracked(executor)));
-  }
-
-  @Override
-  public CompletableFuture<Void> thenRun(Runnable action) {
-    return chaining(callback -> super.thenRun(callback.runnable(action)));
-  }
-
-  @Override
-  public CompletableFuture<Void> thenRunAsync(Runnable action) {
-    return thenRunAsync(action, super.defaultExecutor());
-  }
-
-  @Override
-  public CompletableFuture<Void> thenRunAsync(Runnable action, Executor executor) {
-    return chaining(callback -> super.thenRunAsync(callback.runnable(action), tracked(executor)));
-  }
-
-  @Override
-  public <U> CompletableFuture<U> thenCompose(
-      Function<? super T, ? extends CompletionStage<U>> action) {
-    return chaining(callback -> super.thenCompose(callback.composer(action)));
-  }
-
-  @Override
-  public <U> CompletableFuture<U> thenComposeAsync(
-      Function<? super T, ? extends CompletionStage<U>> action) {
-    return thenComposeAsync(action, super.defaultExecutor());
-  }
-
-  @Override
-  public <U> CompletableFuture<U> thenComposeAsync(
-      Function<? super T, ? extends CompletionStage<U>> action, Executor executor) {
-    return chaining(
-        callback -> super.thenComposeAsync(callback.composer(action), tracked(executor)));
-  }
-
-  @Override
-  public CompletableFuture<T> whenComplete(BiConsumer<? super T, ? super Throwable> action) {
-    return chaining(callback -> super.whenComplete(callback.biConsumer(action)));
-  }
-
-  @Override
-  public CompletableFuture<T> whenCompleteAsync(BiConsumer<? super T, ? super Throwable> action) {
-    return whenCompleteAsync(action, super.defaultExecutor());
-  }
-
-  @Override
-  public CompletableFuture<T> whenCompleteAsync(
-      BiConsumer<? super T, ? super Throwable> action, Executor executor) {
-    return chaining(
-        callback -> super.whenCompleteAsync(callback.biConsumer(action), tracked(executor)));
-  }
-
-  @Override
-  public <U> CompletableFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> action) {
-    return recovering(callback -> super.handle(callback.biFunction(action)));
-  }
-
-  @Override
-  public <U> CompletableFuture<U> handleAsync(
-      BiFunction<? super T, Throwable, ? extends U> action) {
-    return handleAsync(action, super.defaultExecutor());
-  }
-
-  @Override
-  public <U> CompletableFuture<U> handleAsync(
-      BiFunction<? super T, Throwable, ? extends U> action, Executor executor) {
-    return recovering(
-        callback -> super.handleAsync(callback.biFunction(action), tracked(executor)));
-  }
-
-  @Override
-  public CompletableFuture<T> exceptionally(Function<Throwable, ? extends T> action) {
-    return recovering(callback -> super.exceptionally(callback.function(action)));
-  }
-
-  @Override
-  public CompletableFuture<T> exceptionallyAsync(Function<Throwable, ? extends T> action) {
-    return exceptionallyAsync(action, super.defaultExecutor());
-  }
-
-  @Override
-  public CompletableFuture<T> exceptionallyAsync(
-      Function<Throwable, ? extends T> action, Executor executor) {
-    return recovering(
-        callback -> super.exceptionallyAsync(callback.function(action), tracked(executor)));
-  }
-
-  @Override
-  public CompletableFuture<T> exceptionallyCompose(
-      Function<Throwable, ? extends CompletionStage<T>> action) {
-    return recovering(callback -> super.exceptionallyCompose(callback.composer(action)));
-  }
-
-  @Override
-  public CompletableFuture<T> exceptionallyComposeAsync(
-      Function<Throwable, ? extends CompletionStage<T>> action) {
-    return exceptionallyComposeAsync(action, super.defaultExecutor());
-  }
-
-  @Override
-  public CompletableFuture<T> exceptionallyComposeAsync(
-      Function<Throwable, ? extends CompletionStage<T>> action, Executor executor) {
-    return recovering(
-        callback -> super.exceptionallyComposeAsync(callback.composer(action), tracked(executor)));
-  }
-
-  @Override
-  public <U, V> CompletableFuture<V> thenCombineAsync(
-      CompletionStage<? extends U> other,
-      BiFunction<? super T, ? super U, ? extends V> action,
-      Executor executor) {
-    return super.thenCombineAsync(other, action, tracked(executor));
-  }
-
-  @Override
-  public <U> CompletableFuture<Void> thenAcceptBothAsync(
-      CompletionStage<? extends U> other,
-      BiConsumer<? super T, ? super U> action,
-      Executor executor) {
-    return super.thenAcceptBothAsync(other, action, tracked(executor));
-  }
-
-  @Override
-  public CompletableFuture<Void> runAfterBothAsync(
-      CompletionStage<?> other, Runnable action, Executor executor) {
-    return super.runAfterBothAsync(other, action, tracked(executor));
-  }
-
-  @Override
-  public <U> CompletableFuture<U> applyToEitherAsync(
-      CompletionStage<? extends T> other, Function<? super T, U> action, Executor executor) {
-    return super.applyToEitherAsync(other, action, tracked(executor));
-  }
-
-  @Override
-  public CompletableFuture<Void> acceptEitherAsync(
-      CompletionStage<? extends T> other, Consumer<? super T> action, Executor executor) {
-    return super.acceptEitherAsync(other, action, tracked(executor));
-  }
-
-  @Override
-  public CompletableFuture<Void> runAfterEitherAsync(
-      CompletionStage<?> other, Runnable action, Executor executor) {
-    return super.runAfterEitherAsync(other, action, tracked(executor));
   }
 }

@@ -28,8 +28,17 @@ public abstract class HandlerScope implements WriteOwner {
      */
     <T extends @Nullable Object> T runCallbacks(Supplier<T> work);
 
-    /** Reports that a callback has thrown, which counts only if a call to a log has failed. */
+    /**
+     * Adds a callback to this entry's chain, from any thread. Returns null if the entry's record
+     * may have been committed already.
+     */
+    @Nullable Entry tryAddCallback();
+
+    /** Reports that this callback has thrown. */
     void callbackFailed(Throwable thrown);
+
+    /** Reports that this callback will never run, because of a timeout or a cancellation. */
+    void callbackSkipped(Throwable cause);
 
     /** Ends an entry that has appended nothing, and runs no callback. */
     void discard();
@@ -46,7 +55,7 @@ public abstract class HandlerScope implements WriteOwner {
     /** Reports that a wait for the write's future has thrown on the calling thread. */
     void thrown(Throwable cause);
 
-    /** Reports that a wait for the write's future has timed out. */
+    /** Reports that a wait for the write's future, or for a dependent stage, has timed out. */
     void timedOut();
 
     /** Reports that a test of the write's future has shown a failure. This is no recovery. */
@@ -118,6 +127,6 @@ public abstract class HandlerScope implements WriteOwner {
    */
   public abstract void awaitWrites();
 
-  /** Returns for how long writes have been pending, which is not the handler's own time. */
+  /** Returns for how long writes have had no outcome, which is not the handler's own time. */
   public abstract long waitedNanos();
 }
