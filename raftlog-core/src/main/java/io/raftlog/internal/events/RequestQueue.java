@@ -118,6 +118,9 @@ public final class RequestQueue {
     boolean hasTimer;
     boolean isLingering;
 
+    /** Whether a request that arrives now may follow its predecessor's result, and is no burst. */
+    volatile boolean isCompleting;
+
     Lane(@Nullable Object sequence, int maxCalls) {
       this.sequence = sequence;
       this.maxCalls = maxCalls;
@@ -176,7 +179,7 @@ public final class RequestQueue {
       isIdle = lane.waiting.isEmpty() && lane.hasFreeCall();
       if (lane.sequence != null) {
         lane.isLingering |= isIdle && expectsBursts;
-        expectsBursts |= !isIdle;
+        expectsBursts |= !isIdle && !lane.isCompleting;
       }
       lane.add(pending);
       batch = tryTake(lane);
@@ -334,12 +337,15 @@ public final class RequestQueue {
   }
 
   private void succeeded(Lane lane, List<Pending> requests, long[] offsets) {
+    // Complete the futures before the lane sends its next batch, which might otherwise complete
+    // first. The writes that a handler has chained to them would then lose their order.
+    lane.isCompleting = true;
     try {
-      end(lane, true, List.of());
-    } finally {
       for (int i = 0; i < offsets.length; i++) {
         requests.get(i).offset.complete(offsets[i]);
       }
+    } finally {
+      end(lane, true, List.of());
     }
   }
 
@@ -383,6 +389,7 @@ public final class RequestQueue {
     lock.lock();
     try {
       lane.calls--;
+      lane.isCompleting = false;
       again.forEach(lane::add);
       if (hasSucceeded) {
         lane.waiting.onSuccess();
